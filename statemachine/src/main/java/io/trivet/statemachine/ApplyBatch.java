@@ -385,12 +385,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     void write() {
         Meta.putState(batch, state);
         leases.write(batch);
+        // Before the rows: a reader that sees them must find out that its token has ended before they were written.
+        progress.publish(tokens.all());
         progress.announce(state.revision());
         latest.write(batch, changed.values());
         progress.publish(membership);
         progress.publishLevel(level);
         progress.publish(leases.time());
-        progress.publish(tokens.all());
         progress.publish(state, changes);
         outcomes.written();
         leases.written();

@@ -1,11 +1,17 @@
 package io.trivet.statemachine;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.storage.KeyRecord;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +19,38 @@ import org.junit.jupiter.api.io.TempDir;
 class AccountsTest {
     @TempDir
     private Path folder;
+
+    /** A reader looks at its token once it has read. Many tokens make the apply thread slow to publish them. */
+    @Test
+    void when_aReaderSeesWhatWasWrittenBehindARevocation_then_itSeesTheRevocation() throws Exception {
+        int tokens = 5_000;
+        try (Store store = Store.open(folder.resolve("live"), "test", Rows.SMALL)) {
+            store.apply(IntStream.rangeClosed(1, tokens)
+                    .mapToObj(
+                            i -> TestLog.entry(i, new Command.CreateToken("t" + i, "", new byte[32], List.of(), 0, "")))
+                    .toList());
+            FutureTask<Void> revocations = new FutureTask<>(() -> revokeAndWrite(store, 200), null);
+            new Thread(revocations, "apply").start();
+            try {
+                while (!revocations.isDone()) {
+                    KeyRecord secret = store.read(TestLog.key("secret")).record();
+                    String revoked = secret == null ? "" : new String(secret.value(), StandardCharsets.UTF_8);
+                    assertFalse(store.tokens().containsKey(revoked), revoked);
+                }
+            } finally {
+                revocations.get();
+            }
+        }
+    }
+
+    private static void revokeAndWrite(Store store, int times) {
+        for (int i = 1; i <= times; i++) {
+            long index = store.appliedIndex();
+            store.apply(List.of(
+                    TestLog.entry(index + 1, new Command.DeleteToken("t" + i)),
+                    TestLog.entry(index + 2, TestLog.put("secret", "t" + i))));
+        }
+    }
 
     /** A node that starts serves stale reads before it has read its log again, and must not take authentication to be off. */
     @Test
