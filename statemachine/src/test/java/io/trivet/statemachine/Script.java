@@ -115,7 +115,9 @@ final class Script {
                         .map(user -> "\n" + user.id() + " version "
                                 + all.version(user).number() + " "
                                 + user.login().roles()
-                                + all.allow(user).stream().map(Script::describe).collect(Collectors.joining()))
+                                + all.permissions(user).list().stream()
+                                        .map(Script::describe)
+                                        .collect(Collectors.joining()))
                         .collect(Collectors.joining())
                 + "\nroles " + all.roles().keySet();
     }

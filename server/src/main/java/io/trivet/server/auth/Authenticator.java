@@ -8,13 +8,12 @@ import io.trivet.server.service.Failure.Cause;
 import io.trivet.server.service.FailureException;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
+import io.trivet.statemachine.accounts.Permissions;
 import io.trivet.statemachine.accounts.Token;
-import io.trivet.statemachine.command.Permission;
-import io.trivet.statemachine.command.TokenVersion;
 import java.net.InetAddress;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
@@ -37,6 +36,7 @@ public final class Authenticator implements AutoCloseable {
     private final Passwords passwords;
     private final WrongTokens wrong;
     private volatile @Nullable TokenService tokens;
+    private volatile @Nullable OpenAccess open;
 
     public Authenticator(Scheduler scheduler, NodeConfig.Auth config) {
         this.scheduler = scheduler;
@@ -49,6 +49,7 @@ public final class Authenticator implements AutoCloseable {
 
     /** Has it know the cluster's tokens too, and not only those of the configuration. */
     public void use(TokenService service) {
+        open = new OpenAccess(service, isConfigured);
         tokens = service;
     }
 
@@ -82,11 +83,11 @@ public final class Authenticator implements AutoCloseable {
 
     /** For a call that is open to all. */
     public static Authorization openCall(InetAddress address) {
-        return Authorization.ofOpenCall(Caller.unknown(address));
+        return Authorization.of(Caller.unknown(address), Permissions.NONE, null, () -> true);
     }
 
     private Authorization withoutTokens(InetAddress address) {
-        return Authorization.withoutTokens(Caller.unknown(address), () -> !isOn());
+        return Objects.requireNonNull(open).authorization(address);
     }
 
     /**
@@ -126,14 +127,14 @@ public final class Authenticator implements AutoCloseable {
             return CompletableFuture.failedFuture(starting());
         }
         Token known = service.known().named(name);
-        if (known != null && !latest && counts(service, service.known(), known)) {
+        if (known != null && !latest && TokenGrant.counts(service, service.known(), known)) {
             return CompletableFuture.completedFuture(authorization(service, service.known(), known, address));
         }
         return service.latest(TIMEOUT, caller).thenApply(all -> {
             Token token = all.named(name);
             if (!isOn()) {
                 return withoutTokens(address);
-            } else if (token == null || !counts(service, all, token)) {
+            } else if (token == null || !TokenGrant.counts(service, all, token)) {
                 throw new FailureException(
                         new Failure.Forbidden("without a token the client's certificate counts, but no user"
                                 + " and no single token has its name " + KeyText.quoted(name)));
@@ -152,8 +153,9 @@ public final class Authenticator implements AutoCloseable {
         byte[] hash = Secrets.hash(secret);
         TokenService service = tokens;
         if (roots.contain(hash)) {
-            return CompletableFuture.completedFuture(Authorization.ofRoot(
+            return CompletableFuture.completedFuture(Authorization.of(
                     new Caller(ROOT, ROOT, address),
+                    Permissions.ALL,
                     service == null ? null : service.root(),
                     () -> roots.contain(hash)));
         }
@@ -184,31 +186,14 @@ public final class Authenticator implements AutoCloseable {
     private CompletableFuture<Authorization> decided(
             TokenService service, Accounts all, String id, byte[] hash, InetAddress address) {
         Token token = all.tokens().get(id);
-        if (token == null || !MessageDigest.isEqual(token.hash(), hash) || !counts(service, all, token)) {
+        if (token == null || !MessageDigest.isEqual(token.hash(), hash) || !TokenGrant.counts(service, all, token)) {
             return refused(address);
         }
         return CompletableFuture.completedFuture(authorization(service, all, token, address));
     }
 
-    private static Authorization authorization(TokenService service, Accounts all, Token token, InetAddress address) {
-        TokenVersion version = all.version(token);
-        List<Permission> allow = all.allow(token);
-        return Authorization.of(
-                new Caller(token.id(), token.name(), address),
-                allow,
-                () -> {
-                    TokenVersion now = service.known().successor(token, version, allow);
-                    return now == null ? version : now;
-                },
-                () -> {
-                    Accounts now = service.known();
-                    return now.successor(token, version, allow) != null && counts(service, now, token);
-                });
-    }
-
-    /** Users can be made while every client may do so. They count once an administrator has turned them on. */
-    private static boolean counts(TokenService service, Accounts all, Token token) {
-        return service.left(token) > 0 && (token.login() == null || all.isOn());
+    private Authorization authorization(TokenService service, Accounts all, Token token, InetAddress address) {
+        return new TokenGrant(service, Objects.requireNonNull(open), all, token).authorization(address);
     }
 
     /**
@@ -233,7 +218,7 @@ public final class Authenticator implements AutoCloseable {
         }
         Token known = user(service.known(), name);
         return passwords
-                .secret(known, password)
+                .secret(name, known, password, address)
                 .thenComposeAsync(
                         secret -> secret != null
                                 ? CompletableFuture.completedFuture(secret)
@@ -254,7 +239,7 @@ public final class Authenticator implements AutoCloseable {
             return refused(address);
         }
         return passwords
-                .secret(now, password)
+                .secret(now.name(), now, password, address)
                 .thenComposeAsync(
                         secret -> secret == null ? refused(address) : CompletableFuture.completedFuture(secret),
                         caller);

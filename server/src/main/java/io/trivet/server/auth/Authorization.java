@@ -2,15 +2,14 @@ package io.trivet.server.auth;
 
 import io.trivet.server.service.Failure;
 import io.trivet.server.service.FailureException;
+import io.trivet.statemachine.accounts.Permissions;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,47 +17,53 @@ import org.jspecify.annotations.Nullable;
  * one of its own.
  */
 public final class Authorization {
-    private static final Permission EVERYTHING = new Permission(Access.ADMIN, null);
+    /** Why a client has its permissions, which may change while its request lasts. Thread-safe; no method blocks. */
+    interface Grant {
+        /** See {@link Authorization#token}. */
+        @Nullable TokenVersion version();
 
-    private final Caller caller;
-    private final List<Permission> allow;
+        /** See {@link Authorization#isCurrent}. */
+        boolean isCurrent();
 
-    private final Supplier<@Nullable TokenVersion> token;
+        /** See {@link Authorization#now}; null when the client may do nothing any more. */
+        default @Nullable Authorization now(Authorization before) {
+            return isCurrent() ? before : null;
+        }
 
-    private final BooleanSupplier current;
-    private volatile boolean asked;
-
-    private Authorization(
-            Caller caller, List<Permission> allow, Supplier<@Nullable TokenVersion> token, BooleanSupplier current) {
-        this.caller = caller;
-        this.allow = allow;
-        this.token = token;
-        this.current = current;
+        /** See {@link Authorization#lasting}. */
+        default Grant lasting() {
+            return this;
+        }
     }
 
-    /** Of a client without a token, for what is open to all. */
-    static Authorization ofOpenCall(Caller caller) {
-        return new Authorization(caller, List.of(), () -> null, () -> true);
+    /** A grant that the store does not have. */
+    private record Unstored(@Nullable TokenVersion version, BooleanSupplier current) implements Grant {
+        @Override
+        public boolean isCurrent() {
+            return current.getAsBoolean();
+        }
+    }
+
+    private final Caller caller;
+    private final Permissions permissions;
+    private final Grant grant;
+    private volatile boolean asked;
+
+    Authorization(Caller caller, Permissions permissions, Grant grant) {
+        this.caller = caller;
+        this.permissions = permissions;
+        this.grant = grant;
     }
 
     /**
-     * Of every client, where tokens are off.
+     * Of a client that needs no token of the store.
      *
-     * @param current whether they still are
+     * @param token see {@link TokenVersion#ofRoot}
+     * @param current whether the client still has these permissions
      */
-    static Authorization withoutTokens(Caller caller, BooleanSupplier current) {
-        return new Authorization(caller, List.of(EVERYTHING), () -> null, current);
-    }
-
-    /** @param token see {@link TokenVersion#ofRoot} */
-    static Authorization ofRoot(Caller caller, @Nullable TokenVersion token, BooleanSupplier current) {
-        return new Authorization(caller, List.of(EVERYTHING), () -> token, current);
-    }
-
-    /** @param token its newest version that allows the same */
     static Authorization of(
-            Caller caller, List<Permission> allow, Supplier<@Nullable TokenVersion> token, BooleanSupplier current) {
-        return new Authorization(caller, allow, token, current);
+            Caller caller, Permissions permissions, @Nullable TokenVersion token, BooleanSupplier current) {
+        return new Authorization(caller, permissions, new Unstored(token, current));
     }
 
     public Caller caller() {
@@ -66,7 +71,7 @@ public final class Authorization {
     }
 
     public List<Permission> allow() {
-        return allow;
+        return permissions.list();
     }
 
     /** Whether a handler has asked what is allowed. */
@@ -76,7 +81,36 @@ public final class Authorization {
 
     /** Whether the token is as it was, as far as this node knows. */
     public boolean isCurrent() {
-        return current.getAsBoolean();
+        return grant.isCurrent();
+    }
+
+    /**
+     * What the same client may do now, as far as this node knows: more or less than before. For the next message of a stream.
+     *
+     * @throws FailureException when its token has ended
+     */
+    public Authorization now() {
+        Authorization now = grant.now(this);
+        if (now == null) {
+            throw FailureException.tokenEnded();
+        }
+        return now;
+    }
+
+    /** Whether the same client may do nothing any more, so that {@link #now} throws. */
+    public boolean hasEnded() {
+        return grant.now(this) == null;
+    }
+
+    /** Whether the same client may still read a range, whatever else it has lost. Any thread. */
+    public boolean mayStillRead(KeyRange range) {
+        Authorization now = grant.now(this);
+        return now != null && now.permissions.allow(Access.READ, range);
+    }
+
+    /** The same permissions for a watch or for renewals of etcd's API that begin now: see {@link OpenAccess}. */
+    public Authorization lasting() {
+        return new Authorization(caller, permissions, grant.lasting());
     }
 
     /** @throws FailureException when the token has ended or was changed, and what it allows has to be found out anew */
@@ -103,7 +137,7 @@ public final class Authorization {
      */
     public void require(Access access, @Nullable KeyRange range, String what) {
         asked = true;
-        if (allow.stream().noneMatch(permission -> permission.allows(access, range))) {
+        if (!permissions.allow(access, range)) {
             throw missing(access, what.isEmpty() ? "" : " on " + what);
         }
     }
@@ -152,23 +186,17 @@ public final class Authorization {
 
     /** Whether there is nothing that it does not allow. */
     public boolean allowsAll() {
-        return allow.stream().anyMatch(permission -> permission.access() == Access.ADMIN);
+        return permissions.allow(Access.ADMIN, null);
     }
 
     /** The keys to which it allows something, as ranges. */
     public List<KeyRange> keys(Access access) {
-        return allow.stream()
-                .filter(permission -> permission.access() == Access.WRITE || permission.access() == access)
-                .map(Permission::keys)
-                .filter(Objects::nonNull)
-                .toList();
+        return permissions.keys(access);
     }
 
     /** Whether it allows something with each of these keys. */
     public boolean allows(Access access, List<byte[]> keys) {
-        return keys.stream()
-                .map(KeyRange::ofKey)
-                .allMatch(key -> allow.stream().anyMatch(permission -> permission.allows(access, key)));
+        return keys.stream().map(KeyRange::ofKey).allMatch(key -> permissions.allow(access, key));
     }
 
     /** Says that there is nothing to ask for. */
@@ -178,6 +206,6 @@ public final class Authorization {
 
     /** What binds a write to the token as it is now; null where tokens are off. */
     public @Nullable TokenVersion token() {
-        return token.get();
+        return grant.version();
     }
 }

@@ -1,6 +1,7 @@
 package io.trivet.server.auth;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.service.Failure;
 import io.trivet.server.service.Failure.Cause;
 import io.trivet.server.service.FailureException;
@@ -8,17 +9,16 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.PutUser;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the secrets of users from their passwords. A password can be guessed, so this takes some 200 ms of a thread (PBKDF2). The
- * secret is then as good as that of any other token, and only its hash is stored. Thread-safe; no method blocks.
+ * secret is then as good as that of any other token, and only its hash is stored. Clients take turns at these threads, and a
+ * password that a client sends again and again is checked once. Thread-safe; no method blocks.
  */
 public final class Passwords implements AutoCloseable {
     private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
@@ -35,44 +36,61 @@ public final class Passwords implements AutoCloseable {
     private static final int ROUNDS = 210_000;
 
     private static final int SALT_BYTES = 16;
-    private static final int MAX_QUEUED = 50;
+    private static final int MAX_QUEUED = 200;
     private static final int MAX_REMEMBERED = 10_000;
 
     /** For names that no user has, so that the time of an answer does not tell which exist. */
     private static final Login NOBODY = new Login(new byte[SALT_BYTES], ROUNDS, List.of());
 
-    private final ExecutorService thread;
+    /** The other processors are for the clients that have logged in. */
+    private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+    /** All new passwords of a network take their turns as one user. So do all names that no user has: there may be any number. */
+    private static final String NEW_PASSWORDS = "new";
+
+    private static final String UNKNOWN_NAMES = "unknown";
+
+    /** Makes a secret. */
+    private record Task(Supplier<String> work, CompletableFuture<String> secret) {}
+
+    private final ExecutorService threads;
+    private final FairQueue<Task> waiting = new FairQueue<>(MAX_QUEUED);
 
     /** Makes the keys of {@link #remembered} worthless outside of this process. */
     private final byte[] pepper = Secrets.random(Secrets.RANDOM_BYTES);
 
-    /** The secrets of the latest right passwords: programs log in often, and all at once after a node has failed. */
-    private final Map<ByteBuffer, String> remembered =
-            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+    /**
+     * The latest checks, also those that still wait. Programs log in often, and all at once after a node has failed. Those with
+     * an old password try it again and again.
+     */
+    private final Map<ByteBuffer, CompletableFuture<@Nullable String>> remembered =
+            new LinkedHashMap<>(16, 0.75f, true) {
                 @Override
-                protected boolean removeEldestEntry(Map.Entry<ByteBuffer, String> eldest) {
+                protected boolean removeEldestEntry(Map.Entry<ByteBuffer, CompletableFuture<@Nullable String>> eldest) {
                     return size() > MAX_REMEMBERED;
                 }
-            });
+            };
 
     Passwords(Scheduler scheduler) {
-        thread = scheduler.pool("trivet-passwords", 1, MAX_QUEUED);
+        threads = scheduler.pool("trivet-passwords", THREADS);
     }
 
     /**
-     * Makes a user, or gives it a new password.
+     * Makes a user without roles, or a new password for one.
      *
      * @param id of its token
      * @param password empty for a user that cannot log in
+     * @param address of the client that asks
      */
-    public CompletableFuture<PutUser> user(String id, String name, String password, List<String> roles) {
+    public CompletableFuture<PutUser> user(String id, String name, String password, InetAddress address) {
         if (password.isEmpty()) {
-            Login login = new Login(new byte[0], 0, roles);
+            Login login = new Login(new byte[0], 0, List.of());
             return CompletableFuture.completedFuture(
                     new PutUser(id, name, Secrets.hash(Secrets.create(id)), login)); // which is not kept
         }
-        Login login = new Login(Secrets.random(SALT_BYTES), ROUNDS, roles);
-        return run(() -> new PutUser(id, name, Secrets.hash(secret(id, login, password)), login));
+        Login login = new Login(Secrets.random(SALT_BYTES), ROUNDS, List.of());
+        return inTurn(address, NEW_PASSWORDS, () -> secret(id, login, password))
+                .thenApply(secret -> new PutUser(id, name, Secrets.hash(secret), login));
     }
 
     /**
@@ -81,38 +99,36 @@ public final class Passwords implements AutoCloseable {
      * @param user null if there is none with the name
      * @return the secret of the user's token; null if the password is wrong
      */
-    CompletableFuture<@Nullable String> secret(@Nullable Token user, String password) {
-        Login login = user == null ? null : user.login();
-        if (user == null || login == null || !login.hasPassword()) {
-            return run(() -> {
-                secret("", NOBODY, password);
-                return null;
-            });
-        }
-        ByteBuffer key = key(login, password);
-        String known = remembered.get(key);
-        if (known != null) {
-            return CompletableFuture.completedFuture(known);
-        }
-        return run(() -> {
-            String meanwhile = remembered.get(key); // many programs log in with the same password at once
-            if (meanwhile != null) {
-                return meanwhile;
+    CompletableFuture<@Nullable String> secret(
+            String name, @Nullable Token user, String password, InetAddress address) {
+        ByteBuffer key = key(user == null ? Secrets.hash("no user " + name) : user.hash(), password);
+        synchronized (remembered) {
+            CompletableFuture<@Nullable String> check = remembered.get(key);
+            if (check == null || check.isCompletedExceptionally()) {
+                check = check(user, password, address);
+                remembered.put(key, check);
             }
-            String secret = secret(user.id(), login, password);
-            if (!MessageDigest.isEqual(Secrets.hash(secret), user.hash())) {
-                return null;
-            }
-            remembered.put(key, secret);
-            return secret;
-        });
+            return check;
+        }
     }
 
-    private ByteBuffer key(Login login, String password) {
+    /** @param account changes with the password of a user */
+    private ByteBuffer key(byte[] account, String password) {
         MessageDigest digest = Sha256.digest();
         digest.update(pepper);
-        digest.update(login.salt());
+        digest.update(account);
         return ByteBuffer.wrap(digest.digest(password.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private CompletableFuture<@Nullable String> check(@Nullable Token user, String password, InetAddress address) {
+        Login login = user == null ? null : user.login();
+        if (user == null || login == null || !login.hasPassword()) {
+            return inTurn(address, UNKNOWN_NAMES, () -> secret("", NOBODY, password))
+                    .<@Nullable String>thenApply(secret -> null);
+        }
+        return inTurn(address, user.id(), () -> secret(user.id(), login, password))
+                .<@Nullable String>thenApply(
+                        secret -> MessageDigest.isEqual(Secrets.hash(secret), user.hash()) ? secret : null);
     }
 
     private static String secret(String id, Login login, String password) {
@@ -127,17 +143,26 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> run(Supplier<T> task) {
-        try {
-            return CompletableFuture.supplyAsync(task, thread);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new FailureException(
-                    new Failure.Unavailable(Cause.OVERLOADED, "too many passwords are being checked on this node")));
+    private CompletableFuture<String> inTurn(InetAddress address, String user, Supplier<String> work) {
+        Task task = new Task(work, new CompletableFuture<>());
+        Task dropped = waiting.add(Networks.of(address), user, task);
+        if (dropped == null) {
+            Threads.execute(threads, this::runNext);
+        } else {
+            dropped.secret()
+                    .completeExceptionally(new FailureException(new Failure.Unavailable(
+                            Cause.OVERLOADED, "too many passwords are being checked on this node")));
         }
+        return task.secret();
+    }
+
+    private void runNext() {
+        Task next = waiting.remove();
+        next.secret().completeAsync(next.work(), Runnable::run);
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        threads.shutdownNow();
     }
 }

@@ -1,9 +1,6 @@
 package io.trivet.server.auth;
 
 import io.trivet.server.concurrent.Scheduler;
-import java.net.Inet6Address;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,18 +37,9 @@ public final class RateLimit {
         return rate == 0 || take(client(caller));
     }
 
-    /**
-     * Who shares a bucket: a token; without one an IPv4 address, or the 64 bits of an IPv6 address that are a network's, as one
-     * client has all of it.
-     */
+    /** What shares a bucket: a token, or without one a network. */
     private static Object client(Caller caller) {
-        if (!caller.token().isEmpty()) {
-            return caller.token();
-        }
-        InetAddress address = caller.address();
-        return address instanceof Inet6Address
-                ? ByteBuffer.wrap(address.getAddress()).getLong()
-                : address;
+        return caller.token().isEmpty() ? Networks.of(caller.address()) : caller.token();
     }
 
     private boolean take(Object client) {

@@ -1,10 +1,7 @@
 package io.trivet.server.auth;
 
 import io.trivet.server.concurrent.Scheduler;
-import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -19,15 +16,12 @@ final class WrongTokens {
 
     private static final int MAX_ADDRESSES = 10_000;
 
-    /** What one customer of a provider has of IPv6. */
-    private static final int IPV6_NETWORK_BYTES = 8;
-
     private final Scheduler scheduler;
 
     /** When each has its next answer, if it goes on like this; who was seen last is last. */
-    private final Map<ByteBuffer, Long> next = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<Object, Long> next = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Long> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Object, Long> eldest) {
             return size() > MAX_ADDRESSES;
         }
     };
@@ -38,9 +32,7 @@ final class WrongTokens {
 
     /** For how long the answer to another wrong token is held back. */
     synchronized long delayNanos(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        ByteBuffer who =
-                ByteBuffer.wrap(address instanceof Inet6Address ? Arrays.copyOf(bytes, IPV6_NETWORK_BYTES) : bytes);
+        Object who = Networks.of(address);
         long now = scheduler.nanoTime();
         long earliest = now - AT_ONCE * INTERVAL_NANOS;
         Long planned = next.get(who);

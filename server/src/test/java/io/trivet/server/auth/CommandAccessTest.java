@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.service.FailureException;
+import io.trivet.statemachine.accounts.Permissions;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Comparison.Field;
@@ -56,7 +57,7 @@ class CommandAccessTest {
 
     private static void require(Command command, Permission... allow) {
         Caller caller = Caller.unknown(InetAddress.getLoopbackAddress());
-        Authorization.of(caller, List.of(allow), () -> new TokenVersion("t", 1), () -> true)
+        Authorization.of(caller, new Permissions(List.of(allow), false), new TokenVersion("t", 1), () -> true)
                 .require(new Write(command));
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Has every write committed and applied at once, and notes those that were proposed. */
-final class AppliedLog implements ReplicatedLog {
+public class AppliedLog implements ReplicatedLog {
     final List<Command> proposed = new ArrayList<>();
     boolean leader = true;
     long term = 1;
@@ -26,11 +26,11 @@ final class AppliedLog implements ReplicatedLog {
 
     private final Store store;
 
-    AppliedLog(Store store) {
+    public AppliedLog(Store store) {
         this.store = store;
     }
 
-    Outcome apply(List<Command> commands) {
+    public Outcome apply(List<Command> commands) {
         ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(
                 new Proposal(0, now, commands.stream().map(Write::new).toList())));
         Entry entry = new Entry(store.appliedIndex() + 1, term, data);

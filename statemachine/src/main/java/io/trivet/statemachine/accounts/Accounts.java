@@ -3,14 +3,15 @@ package io.trivet.statemachine.accounts;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
-import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.TokenVersion;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +19,32 @@ import org.jspecify.annotations.Nullable;
  * Which clients may use the cluster, after some log entry. Immutable.
  *
  * @param tokens by their ids, users among them
+ * @param byName the same by their names, which several tokens may share
  * @param roles by their names
  * @param isOn whether authentication was turned on in the cluster, and not only in the configuration of a node: users count,
  *     and no node serves a client without a token
  * @param revision the number of changes of users, roles and {@code isOn}, from 1 on
  */
-public record Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Role> roles, boolean isOn, long revision) {
+public record Accounts(
+        SortedMap<String, Token> tokens,
+        Map<String, List<Token>> byName,
+        NavigableMap<String, Role> roles,
+        boolean isOn,
+        long revision) {
     /** Of a store without any. */
     public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), false, 1);
 
-    private static final List<Permission> EVERYTHING = List.of(new Permission(Access.ADMIN, null));
+    Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Role> roles, boolean isOn, long revision) {
+        this(tokens, tokens.values().stream().collect(Collectors.groupingBy(Token::name)), roles, isOn, revision);
+    }
+
+    private Stream<Token> withName(String name) {
+        return byName.getOrDefault(name, List.of()).stream();
+    }
 
     /** The token of a user, null when there is no user with this name. */
     public @Nullable Token user(String name) {
-        return users().filter(token -> token.name().equals(name)).findFirst().orElse(null);
+        return withName(name).filter(token -> token.login() != null).findFirst().orElse(null);
     }
 
     /** The user with a name, if users count, or else the only token with it; null if there is none, or several tokens. */
@@ -40,10 +53,8 @@ public record Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Rol
         if (user != null) {
             return user;
         }
-        List<Token> named = tokens.values().stream()
-                .filter(token -> token.login() == null && token.name().equals(name))
-                .limit(2)
-                .toList();
+        List<Token> named =
+                withName(name).filter(token -> token.login() == null).limit(2).toList();
         return named.size() == 1 ? named.get(0) : null;
     }
 
@@ -53,18 +64,19 @@ public record Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Rol
     }
 
     /** What a token allows: a user has the permissions of all its roles. */
-    public List<Permission> allow(Token token) {
+    public Permissions permissions(Token token) {
         Login login = token.login();
         if (login == null) {
-            return token.allow();
+            return new Permissions(token.allow(), false);
         } else if (login.isRoot()) {
-            return EVERYTHING;
+            return Permissions.ALL;
         }
-        return login.roles().stream()
+        List<Permission> ofRoles = login.roles().stream()
                 .map(roles::get)
                 .filter(Objects::nonNull)
                 .flatMap(role -> role.allow().stream())
                 .toList();
+        return new Permissions(ofRoles, true);
     }
 
     /** Which state of a token this is. That of a user changes with its roles. */
@@ -79,20 +91,17 @@ public record Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Rol
      * @param decided the token as it was
      * @param allowed what it allowed then
      */
-    public @Nullable TokenVersion successor(Token decided, TokenVersion version, List<Permission> allowed) {
+    public @Nullable TokenVersion successor(Token decided, TokenVersion version, Permissions allowed) {
         Token now = tokens.get(decided.id());
         if (now == null) {
             return null;
         }
         TokenVersion newest = version(now);
         boolean goesOn = newest.equals(version)
-                || (now.login() != null && Arrays.equals(now.hash(), decided.hash()) && allowsAll(allow(now), allowed));
+                || (now.login() != null
+                        && Arrays.equals(now.hash(), decided.hash())
+                        && permissions(now).include(allowed));
         return goesOn ? newest : null;
-    }
-
-    private static boolean allowsAll(List<Permission> allow, List<Permission> wanted) {
-        return wanted.stream()
-                .allMatch(one -> allow.stream().anyMatch(permission -> permission.allows(one.access(), one.keys())));
     }
 
     static long version(Token token, SortedMap<String, Role> roles) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name what its maker has called it
  * @param hash SHA-256 of its secret, which is not stored
- * @param allow its own permissions; see {@link Accounts#allow} for a user
+ * @param allow its own permissions; see {@link Accounts#permissions} for a user
  * @param version the index of the log entry that has made or changed it last
  * @param ttl how long it lasts, as its maker wrote it; empty for ever
  * @param expiry until when it does; null for ever

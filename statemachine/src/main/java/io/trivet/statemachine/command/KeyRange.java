@@ -1,6 +1,9 @@
 package io.trivet.statemachine.command;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,26 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         byte[] behind = Arrays.copyOf(prefix, length);
         behind[length - 1]++;
         return behind;
+    }
+
+    /** The keys of several ranges as the fewest ranges, in order. */
+    public static List<KeyRange> union(List<KeyRange> ranges) {
+        List<KeyRange> sorted = new ArrayList<>(ranges);
+        sorted.sort(Comparator.comparing(KeyRange::start, Arrays::compareUnsigned));
+        List<KeyRange> merged = new ArrayList<>();
+        for (KeyRange next : sorted) {
+            KeyRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            if (last == null || last.endsBefore(next.start)) {
+                merged.add(next);
+            } else if (next.end == null || last.endsBefore(next.end)) {
+                merged.set(merged.size() - 1, new KeyRange(last.start, next.end));
+            }
+        }
+        return merged;
+    }
+
+    private boolean endsBefore(byte[] key) {
+        return end != null && Arrays.compareUnsigned(end, key) < 0;
     }
 
     /** Whether it is one key alone. */

@@ -129,7 +129,7 @@ public final class TokenHandler {
     }
 
     private ObjectNode json(Accounts all, Token token) {
-        return TokenJson.of(token, all.allow(token), tokens.left(token));
+        return TokenJson.of(token, all.permissions(token).list(), tokens.left(token));
     }
 
     /** The token that came with the request. */

@@ -31,6 +31,7 @@ import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.PutUser;
 import io.trivet.statemachine.command.AccountChange.Role;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,7 +102,7 @@ final class UserCalls {
         String password = asked.getOptions().getNoPassword() ? "" : asked.getPassword();
         request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
         return passwords
-                .user(Secrets.newId(), name, password, List.of())
+                .user(Secrets.newId(), name, password, address(request))
                 .thenComposeAsync(
                         user -> accounts.change(request, all -> {
                             if (all.user(name) != null) {
@@ -114,13 +115,17 @@ final class UserCalls {
                         AuthUserAddResponse.newBuilder().setHeader(header.get()).build());
     }
 
+    private static InetAddress address(Request request) {
+        return request.authorization().caller().address();
+    }
+
     /** The secret that the user had so far ends. */
     private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
             Request request, AuthUserChangePasswordRequest asked) {
         String name = asked.getName();
         request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
         return tokens.latest(request.timeout(), request.executor())
-                .thenCompose(all -> passwords.user(user(all, name).id(), name, asked.getPassword(), List.of()))
+                .thenCompose(all -> passwords.user(user(all, name).id(), name, asked.getPassword(), address(request)))
                 .thenComposeAsync(
                         made -> change(
                                 request,

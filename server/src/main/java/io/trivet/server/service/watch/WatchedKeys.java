@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +44,13 @@ public record WatchedKeys(
         return false;
     }
 
+    /** How long the keys are that stand for them. */
+    long bytes() {
+        return ranges().stream()
+                .mapToLong(one -> one.start().length + (one.end() == null ? 0 : one.end().length))
+                .sum();
+    }
+
     boolean isInRange(byte[] key) {
         return range != null && range.contains(key);
     }
@@ -57,26 +63,12 @@ public record WatchedKeys(
         if (range != null) {
             all.add(range);
         }
-        all.sort(Comparator.comparing(KeyRange::start, Arrays::compareUnsigned));
-        List<KeyRange> merged = new ArrayList<>();
-        for (KeyRange next : all) {
-            KeyRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
-            if (last == null || isBefore(last, next.start())) {
-                merged.add(next);
-            } else if (next.end() == null || isBefore(last, next.end())) {
-                merged.set(merged.size() - 1, new KeyRange(last.start(), next.end()));
-            }
-        }
-        return merged;
+        return KeyRange.union(all);
     }
 
     private static byte[] bytes(ByteBuffer key) {
         byte[] bytes = new byte[key.remaining()];
         key.duplicate().get(bytes);
         return bytes;
-    }
-
-    private static boolean isBefore(KeyRange range, byte[] key) {
-        return range.end() != null && Arrays.compareUnsigned(range.end(), key) < 0;
     }
 }

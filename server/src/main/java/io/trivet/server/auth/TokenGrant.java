@@ -1,0 +1,67 @@
+package io.trivet.server.auth;
+
+import io.trivet.server.auth.Authorization.Grant;
+import io.trivet.server.service.TokenService;
+import io.trivet.statemachine.accounts.Accounts;
+import io.trivet.statemachine.accounts.Permissions;
+import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.command.TokenVersion;
+import java.net.InetAddress;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A token of the store as it was when a client showed it, and what has become of it since. Thread-safe. */
+final class TokenGrant implements Grant {
+    private final TokenService tokens;
+    private final OpenAccess open;
+    private final Token token;
+    private final TokenVersion version;
+    private final Permissions permissions;
+
+    /** @param all have the token */
+    TokenGrant(TokenService tokens, OpenAccess open, Accounts all, Token token) {
+        this.tokens = tokens;
+        this.open = open;
+        this.token = token;
+        this.version = all.version(token);
+        this.permissions = all.permissions(token);
+    }
+
+    /** Users can be made while every client may do so. They count once an administrator has turned them on. */
+    static boolean counts(TokenService tokens, Accounts all, Token token) {
+        return tokens.left(token) > 0 && (token.login() == null || all.isOn());
+    }
+
+    Authorization authorization(InetAddress address) {
+        return new Authorization(new Caller(token.id(), token.name(), address), permissions, this);
+    }
+
+    /** The newest version that allows the same. */
+    @Override
+    public TokenVersion version() {
+        TokenVersion now = tokens.known().successor(token, version, permissions);
+        return now == null ? version : now;
+    }
+
+    @Override
+    public boolean isCurrent() {
+        Accounts all = tokens.known();
+        return all.successor(token, version, permissions) != null && counts(tokens, all, token);
+    }
+
+    @Override
+    public @Nullable Authorization now(Authorization before) {
+        InetAddress address = before.caller().address();
+        Accounts all = tokens.known();
+        if (open.isOpenBy(all)) {
+            return open.authorization(address);
+        }
+        Token now = all.tokens().get(token.id());
+        if (now == null || !Arrays.equals(now.hash(), token.hash()) || !counts(tokens, all, now)) {
+            return null;
+        }
+        return all.version(now).equals(version)
+                ? before
+                : new TokenGrant(tokens, open, all, now).authorization(address);
+    }
+}

@@ -1,0 +1,95 @@
+package io.trivet.server.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.peer.UnavailableException;
+import io.trivet.server.service.AppliedLog;
+import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.TokenService;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.AccountChange;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OpenAccessTest {
+    private final Queue<CompletableFuture<Void>> barriers = new ArrayDeque<>();
+    private Store store;
+    private AppliedLog log;
+    private OpenAccess open;
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        log = new AppliedLog(store) {
+            @Override
+            public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
+                CompletableFuture<Void> barrier = new CompletableFuture<>();
+                barriers.add(barrier);
+                return barrier;
+            }
+        };
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        KeyValueService keys = new KeyValueService(
+                new ManualScheduler(), log, store, Runnable::run, 10, (message, cause) -> {}, new Metrics());
+        open = new OpenAccess(new TokenService(keys, store), false);
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+    }
+
+    private Authorization stream() {
+        return open.authorization(InetAddress.getLoopbackAddress()).lasting();
+    }
+
+    private void hearThatTokensAreOn() {
+        log.apply(List.of(new Command.ChangeAccounts(1, new AccountChange.Enable(true))));
+    }
+
+    @Test
+    void when_aNodeHearsLateThatTokensAreOn_then_theStreamsThatHaveBegunMeanwhileEnd() {
+        Authorization early = stream();
+        Authorization late = stream();
+        barriers.remove().complete(null); // it began before the late stream, and says nothing about that
+        assertTrue(late.isCurrent());
+
+        hearThatTokensAreOn();
+        barriers.remove().complete(null);
+        assertTrue(early.isCurrent());
+        assertEquals(TokenVersion.ROOT, early.token());
+        assertFalse(late.isCurrent());
+        assertNull(late.token());
+    }
+
+    @Test
+    void when_streamsBeginWithoutALeader_then_oneReadConfirmsThemAllLater() {
+        List<Authorization> streams = List.of(stream(), stream(), stream());
+        barriers.remove().completeExceptionally(new UnavailableException(UnavailableException.Reason.NO_LEADER, ""));
+        assertTrue(streams.stream().allMatch(Authorization::isCurrent));
+        barriers.remove().complete(null);
+        assertEquals(0, barriers.size());
+
+        hearThatTokensAreOn();
+        assertTrue(streams.stream().allMatch(Authorization::isCurrent));
+    }
+}
