@@ -3,7 +3,7 @@ package io.trivet.server.http.access;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.Failure;
 import io.trivet.server.service.FailureException;
@@ -16,18 +16,27 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The way of every change of users and roles: decided by all accounts, and decided again if another change came first. Thread-safe. */
+/**
+ * The way of every change of users and roles: decided by all accounts, and decided again if another change came first. Of changes
+ * that are decided at the same time only one can succeed, so those that come through here wait for each other. Thread-safe.
+ */
 public final class AccountWrites {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final int MAX_WAITING = 10_000;
 
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final TokenService tokens;
+    private final Semaphore places = new Semaphore(MAX_WAITING);
+
+    /** Completes when all changes so far have ended; never fails. */
+    private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(DONE);
 
     public AccountWrites(Services services) {
         this.scheduler = services.scheduler();
@@ -41,13 +50,33 @@ public final class AccountWrites {
      * @param decision the change, or null when there is nothing to do; throws what is wrong with the request
      */
     public CompletableFuture<Void> change(Request request, Function<Accounts, @Nullable AccountChange> decision) {
-        return change(request, decision, Deadline.after(request.timeout(), scheduler));
+        Deadline deadline = Deadline.after(request.timeout(), scheduler);
+        if (!places.tryAcquire()) {
+            throw new FailureException(new Failure.Unavailable(
+                    Failure.Cause.OVERLOADED, "too many changes of users and roles wait on this node"));
+        }
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Void> before = latest.getAndSet(ended);
+        CompletableFuture<Void> change = deadline.bound(before, AccountWrites::late)
+                .thenComposeAsync(turn -> change(request, decision, deadline), request.executor());
+        CompletableFuture.allOf(before, change)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            places.release();
+                            ended.complete(null);
+                        },
+                        task -> Threads.execute(request.executor(), task));
+        return change;
+    }
+
+    private static FailureException late() {
+        return new FailureException(new Failure.Late("other changes of users and roles always came first"));
     }
 
     private CompletableFuture<Void> change(
             Request request, Function<Accounts, @Nullable AccountChange> decision, Deadline deadline) {
         if (deadline.hasPassed()) {
-            throw new FailureException(new Failure.Late("other changes of users and roles always came first"));
+            throw late();
         }
         Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
         return tokens.latest(left, request.executor()).thenCompose(all -> {
@@ -66,14 +95,10 @@ public final class AccountWrites {
 
     /** Whether another change came first. */
     private static boolean isLate(Outcome outcome) {
-        if (outcome instanceof Outcome.NotPossible notPossible) {
-            if (notPossible.reason() == Reason.TOKEN_CHANGED) {
-                throw FailureException.tokenEnded();
-            } else if (notPossible.reason() != Reason.ACCOUNTS_CHANGED) {
-                throw ErrorAnswers.notPossible(notPossible, Map.of());
-            }
+        if (outcome instanceof Outcome.NotPossible notPossible && notPossible.reason() == Reason.ACCOUNTS_CHANGED) {
             return true;
         }
+        ClientWrites.done(outcome);
         return false;
     }
 }

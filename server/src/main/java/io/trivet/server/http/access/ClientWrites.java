@@ -2,9 +2,11 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.CommandAccess;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.LockGuard;
 import io.trivet.server.http.message.Request;
+import io.trivet.server.service.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.statemachine.command.Command;
@@ -15,6 +17,7 @@ import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -63,6 +66,17 @@ public final class ClientWrites {
                     authorization.requireCurrent();
                     return outcome;
                 });
+    }
+
+    /** Returns an outcome, or throws what the write could not do. */
+    public static Outcome done(Outcome outcome) {
+        if (outcome instanceof Outcome.NotPossible notPossible) {
+            if (notPossible.reason() == Outcome.Reason.TOKEN_CHANGED) {
+                throw FailureException.tokenEnded();
+            }
+            throw ErrorAnswers.notPossible(notPossible, Map.of());
+        }
+        return outcome;
     }
 
     /** Runs the call if the token permits the write. */
