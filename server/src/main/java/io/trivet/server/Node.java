@@ -26,6 +26,7 @@ import io.trivet.server.service.LockService;
 import io.trivet.server.service.Retention;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.watch.WatchQuota;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.transport.IoThreads;
@@ -164,12 +165,13 @@ public final class Node implements AutoCloseable {
     }
 
     private WatchService startWatches(KeyValueService keys, Store store, Metrics metrics) {
-        // The others are for who writes, and for those who ask whether this node is ready.
-        int connections = config.http().maxConnections();
-        int watches = Math.min(config.limits().maxWatches(), Math.max(1, connections - connections / 10));
+        WatchQuota quota = new WatchQuota(
+                config.limits().maxWatches(),
+                config.http().maxConnections(),
+                Runtime.getRuntime().maxMemory() / 4);
         Duration patience = NO_LEADER.plus(config.raft().freshnessProbeInterval());
         return new WatchService(
-                scheduler, keys, store, watches, config.retention().revisions(), patience, metrics);
+                scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);
     }
 
     /** Also where others of the cluster ask for tokens. */

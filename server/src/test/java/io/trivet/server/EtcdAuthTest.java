@@ -7,8 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import io.trivet.etcd.LeaseKeepAliveRequest;
 import io.trivet.etcd.LeaseKeepAliveResponse;
+import io.trivet.etcd.WatchCreateRequest;
+import io.trivet.etcd.WatchRequest;
+import io.trivet.etcd.WatchResponse;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -234,6 +239,95 @@ class EtcdAuthTest {
             WatchClient.Event end = watch.nextData();
             assertTrue(end.type().equals("problem") && end.data().contains("unauthenticated"), end::toString);
         }
+    }
+
+    @Test
+    void when_authIsEnabled_then_watchesAndRenewalsThatHaveBegunGoOn_andNoOthersBegin() throws Exception {
+        try (TestNode node = start();
+                RawGrpc client = new RawGrpc(node.port())) {
+            makeUsers(node, "");
+            long lease = lease(node, "", "a");
+            int renewals = client.begin(RawGrpc.KEEP_ALIVE);
+            assertEquals(60, renew(client, renewals, lease));
+            int watches = client.begin(RawGrpc.WATCH);
+            assertFalse(watch(client, watches, "b").getCanceled());
+            WatchClient ours = new WatchClient(node.port(), "prefix=d/");
+            ours.next();
+
+            call(node, "", "auth/enable", "{}");
+            assertEquals("problem", ours.nextData().type()); // so the node has looked at all watches
+            assertEquals(60, renew(client, renewals, lease));
+            call(node, login(node, "ann", "a"), "kv/put", "{'key':'<b>'}");
+            assertEquals(1, client.next(watches).as(WatchResponse.parser()).getEventsCount());
+
+            assertEquals(
+                    "etcdserver: user name is empty",
+                    watch(client, watches, "b").getCancelReason());
+            for (String method : new String[] {RawGrpc.KEEP_ALIVE, RawGrpc.WATCH}) {
+                assertEquals(
+                        "3 etcdserver: user name is empty",
+                        client.next(client.begin(method)).end());
+            }
+        }
+    }
+
+    @Test
+    void when_aUserGainsAndLosesARole_then_onlyTheLeasesAndWatchesOfThatRoleNotice() throws Exception {
+        try (TestNode node = start();
+                RawGrpc client = new RawGrpc(node.port())) {
+            makeUsers(node, "");
+            call(node, "", "auth/role/add", "{'name':'guest'}");
+            call(node, "", "auth/role/grant", "{'name':'guest','perm':{'permType':'READWRITE','key':'<g>'}}");
+            call(node, "", "auth/enable", "{}");
+            String root = login(node, "root", "r");
+            String ann = login(node, "ann", "a");
+            long ofStaff = lease(node, ann, "a");
+            int renewals = client.begin(RawGrpc.KEEP_ALIVE, "token", ann);
+            assertEquals(60, renew(client, renewals, ofStaff));
+            int watches = client.begin(RawGrpc.WATCH, "token", ann);
+            assertFalse(watch(client, watches, "b").getCanceled());
+
+            call(node, root, "auth/user/grant", "{'user':'ann','role':'guest'}");
+            long ofGuest = lease(node, ann, "g");
+            assertEquals(60, renew(client, renewals, ofGuest));
+            WatchResponse asGuest = watch(client, watches, "g");
+            assertFalse(asGuest.getCanceled(), asGuest::toString);
+
+            call(node, root, "auth/user/revoke", "{'name':'ann','role':'guest'}");
+            assertEquals(0, renew(client, renewals, ofGuest));
+            assertEquals(60, renew(client, renewals, ofStaff));
+            WatchResponse ended = client.next(watches).as(WatchResponse.parser());
+            assertEquals(asGuest.getWatchId(), ended.getWatchId());
+            assertEquals("etcdserver: permission denied", ended.getCancelReason());
+            call(node, ann, "kv/put", "{'key':'<b>'}");
+            assertEquals(1, client.next(watches).as(WatchResponse.parser()).getEventsCount());
+
+            call(node, root, "auth/user/delete", "{'name':'ann'}");
+            client.send(
+                    renewals, LeaseKeepAliveRequest.newBuilder().setID(ofStaff).build());
+            assertEquals(
+                    "16 etcdserver: invalid auth token", client.next(renewals).end());
+            assertEquals(
+                    "14 etcdserver: invalid auth token", client.next(watches).end());
+        }
+    }
+
+    /** Makes a lease of 60 s with one record. */
+    private static long lease(TestNode node, String token, String key) throws Exception {
+        long lease = call(node, token, "lease/grant", "{'TTL':60}").path("ID").asLong();
+        call(node, token, "kv/put", "{'key':'<" + key + ">','lease':'" + lease + "'}");
+        return lease;
+    }
+
+    private static long renew(RawGrpc client, int call, long lease) throws IOException {
+        client.send(call, LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        return client.next(call).as(LeaseKeepAliveResponse.parser()).getTTL();
+    }
+
+    private static WatchResponse watch(RawGrpc client, int call, String key) throws IOException {
+        WatchCreateRequest.Builder watch = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+        client.send(call, WatchRequest.newBuilder().setCreateRequest(watch).build());
+        return client.next(call).as(WatchResponse.parser());
     }
 
     /** They may have been made while every client could do so. */

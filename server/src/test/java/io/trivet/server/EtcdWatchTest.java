@@ -344,7 +344,7 @@ class EtcdWatchTest {
     }
 
     @Test
-    void when_thereAreTooManyWatches_then_theNewOneAloneIsRefused(@TempDir Path other) throws Exception {
+    void when_theOnlyNodeHasTooManyWatches_then_theNewOneAloneIsRefused(@TempDir Path other) throws Exception {
         try (TestNode small = new TestNode(other, "limits.max_watches=1");
                 RawGrpc client = new RawGrpc(small.port())) {
             small.awaitReady();
@@ -357,6 +357,12 @@ class EtcdWatchTest {
             assertEquals("etcdserver: too many requests", refused.getCancelReason());
             put(client, "k", "x", 0);
             assertEquals(1, client.next(calls).as(WatchResponse.parser()).getEventsCount());
+
+            int withoutWatches = client.begin(RawGrpc.WATCH);
+            client.send(withoutWatches, request(key("k")));
+            assertEquals(
+                    "14 etcdserver: too many requests",
+                    client.next(withoutWatches).end());
         }
     }
 

@@ -13,6 +13,7 @@ import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.server.service.watch.WatchedKeys;
+import io.trivet.server.service.watch.Watcher;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
 import io.undertow.server.HttpServerExchange;
@@ -67,7 +68,8 @@ final class WatchHandler {
         long limit = ListHandler.limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE);
         WatchRequest asked = new WatchRequest(
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));
-        return watches.open(asked, request.authorization()::isCurrent, request.timeout(), request.executor())
+        Watcher watcher = new Watcher(request.authorization()::isCurrent, request.ownsConnection());
+        return watches.open(asked, watcher, request.timeout(), request.executor())
                 .thenApply(watch -> new Response(
                         200,
                         Map.of("Kv-Revision", String.valueOf(watch.revision()), "X-Accel-Buffering", "no"),

@@ -9,6 +9,7 @@ import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
 import io.trivet.server.service.Retention;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.watch.WatchQuota;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.raft.SimulatedLog;
@@ -56,8 +57,14 @@ public final class SimulatedNode {
         waits = new WaitService(scheduler, keys, store, workers, MOST, METRICS);
         locks = new LockService(scheduler, keys, log, store, workers, MOST, METRICS);
         leases = new LeaseService(keys, store, workers);
-        watches =
-                new WatchService(scheduler, keys, store, MOST, RETENTION.revisions(), Duration.ofSeconds(11), METRICS);
+        watches = new WatchService(
+                scheduler,
+                keys,
+                store,
+                new WatchQuota(MOST, MOST, Long.MAX_VALUE),
+                RETENTION.revisions(),
+                Duration.ofSeconds(11),
+                METRICS);
     }
 
     SimulatedScheduler scheduler() {

@@ -4,6 +4,7 @@ import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchedKeys;
+import io.trivet.server.service.watch.Watcher;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
@@ -58,7 +59,9 @@ public final class QuickWatches implements Scenario {
         WatchRequest request =
                 new WatchRequest(WatchedKeys.of(KeyRange.ofKey(key)), Start.NOW, 0, false, Long.MAX_VALUE);
         CompletableFuture<Long> here = node.watches().here(node.client());
-        node.watches().openHere(request, () -> true, null, here).thenAccept(watch -> read(node, watch, isTold));
+        node.watches()
+                .openHere(request, new Watcher(() -> true, false), null, here)
+                .thenAccept(watch -> read(node, watch, isTold));
     }
 
     private static void read(SimulatedNode node, Watch watch, boolean[] isTold) {

@@ -4,6 +4,7 @@ import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchedKeys;
+import io.trivet.server.service.watch.Watcher;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
@@ -85,7 +86,7 @@ public final class Watches implements Scenario {
                             "watch of \"" + prefix + "\" behind " + last,
                             at,
                             to -> to.watches()
-                                    .open(request, () -> true, TIMEOUT, to.client())
+                                    .open(request, new Watcher(() -> true, false), TIMEOUT, to.client())
                                     .thenCompose(watch -> new Connection(to, watch, connection).ended))
                     .whenComplete((done, failure) -> {
                         if (connection == connections) {

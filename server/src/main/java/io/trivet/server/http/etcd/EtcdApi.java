@@ -49,8 +49,8 @@ public final class EtcdApi {
         EtcdMethods methods = new EtcdMethods(new AnswerLimits(
                 services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()));
         new KvCalls(services, writes, headers).addTo(methods, config.limits());
-        new WatchCalls(services.watches(), headers, leaderPatience(config.raft())).addTo(methods, config.limits());
-        new LeaseCalls(services.keys(), services.leases(), writes, headers).addTo(methods);
+        new WatchCalls(services, headers, leaderPatience(config.raft())).addTo(methods, config.limits());
+        new LeaseCalls(services, writes, headers).addTo(methods);
         KeyQueue queue = new KeyQueue(services, writes);
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
         new ElectionCalls(queue, services.watches(), headers).addTo(methods, config.limits());

@@ -13,10 +13,14 @@ import io.trivet.etcd.LeaseStatus;
 import io.trivet.etcd.LeaseTimeToLiveRequest;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.access.StreamAccess;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
+import io.trivet.server.service.Failure;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
@@ -39,12 +43,14 @@ final class LeaseCalls {
 
     private final KeyValueService keys;
     private final LeaseService leases;
+    private final StreamAccess access;
     private final EtcdWrites writes;
     private final AnswerHeaders headers;
 
-    LeaseCalls(KeyValueService keys, LeaseService leases, EtcdWrites writes, AnswerHeaders headers) {
-        this.keys = keys;
-        this.leases = leases;
+    LeaseCalls(Services services, EtcdWrites writes, AnswerHeaders headers) {
+        this.keys = services.keys();
+        this.leases = services.leases();
+        this.access = new StreamAccess(services);
         this.writes = writes;
         this.headers = headers;
     }
@@ -59,7 +65,11 @@ final class LeaseCalls {
         methods.addStream(
                 signature("LeaseKeepAlive", true, "/v3/lease/keepalive"),
                 LeaseKeepAliveRequest.getDefaultInstance(),
-                (request, stream) -> new KeepAliveCall(stream, message -> renew(request, message)));
+                (request, stream) -> {
+                    Request lasting =
+                            request.withAuthorization(request.authorization().lasting());
+                    return new KeepAliveCall(stream, message -> renew(lasting, message));
+                });
         methods.add(
                 signature("LeaseTimeToLive", false, "/v3/lease/timetolive", "/v3/kv/lease/timetolive"),
                 LeaseTimeToLiveRequest.getDefaultInstance(),
@@ -117,19 +127,26 @@ final class LeaseCalls {
                         .build());
     }
 
-    /** The answer for a lease that has ended has no time: that is how clients learn of it. */
+    /**
+     * The answer for a lease that has ended has no time: that is how clients learn of it. A lease that the client may not renew
+     * gets the same answer, because a failure would end the renewals of all other leases on the stream.
+     */
     private CompletableFuture<LeaseKeepAliveResponse> renew(Request request, LeaseKeepAliveRequest asked) {
         return CompletableFuture.completedFuture(asked.getID())
                 .thenApply(LeaseCalls::existing)
-                .thenCompose(id -> writes.write(request, new Command.RenewLease(id)))
+                .thenCompose(id -> access.decide(request, now -> writes.write(now, new Command.RenewLease(id))))
                 .thenApply(outcome -> renewed((Outcome.Leased) outcome))
-                .exceptionallyCompose(
-                        failure -> EtcdErrors.status(failure, true).equals(EtcdErrors.LEASE_NOT_FOUND)
-                                ? CompletableFuture.completedFuture(LeaseKeepAliveResponse.newBuilder()
-                                        .setHeader(headers.at(leases.revision()))
-                                        .setID(asked.getID())
-                                        .build())
-                                : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure -> isOfLeaseAlone(failure)
+                        ? CompletableFuture.completedFuture(LeaseKeepAliveResponse.newBuilder()
+                                .setHeader(headers.at(leases.revision()))
+                                .setID(asked.getID())
+                                .build())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isOfLeaseAlone(Throwable failure) {
+        return ErrorAnswers.is(Failure.Forbidden.class, failure)
+                || EtcdErrors.status(failure, true).equals(EtcdErrors.LEASE_NOT_FOUND);
     }
 
     private LeaseKeepAliveResponse renewed(Outcome.Leased leased) {

@@ -56,13 +56,13 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         request.authorization().require(Access.READ, keys);
         WatchRequest changes =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), keys), Start.NOW, 0, false, Long.MAX_VALUE);
-        watches.openHere(changes, request.authorization()::isCurrent, null, watches.here(request.executor()))
+        watches.openHere(changes, WatchCalls.watcher(request, keys), null, watches.here(request.executor()))
                 .whenComplete((opened, failure) -> stream.execute(() -> begin(opened, failure)));
     }
 
     private void begin(@Nullable Watch opened, @Nullable Throwable failure) {
         if (failure != null) {
-            stream.end(EtcdErrors.status(failure, true));
+            stream.end(EtcdErrors.forNextNode(EtcdErrors.status(failure, true)));
         } else if (isClosed && opened != null) {
             opened.close();
         } else {

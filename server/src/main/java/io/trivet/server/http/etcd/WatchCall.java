@@ -6,13 +6,17 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.access.StreamAccess;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.http.etcd.rpc.OrderedAnswers;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
+import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.Failure;
 import io.trivet.server.service.FailureException;
 import io.trivet.server.service.watch.Watch;
@@ -43,8 +47,13 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** Clients send it if they would rather lose a watch than hear nothing while there is no leader. */
     private static final String WANTS_LEADER = "hasleader";
 
+    /** How long the watches of a call go on before it ends for lack of room: all nodes may be full, and its client goes round. */
+    private static final Duration STAY_WHEN_FULL = Duration.ofSeconds(1);
+
     private final Request request;
     private final WatchService service;
+    private final StreamAccess access;
+    private final ClusterService cluster;
     private final AnswerHeaders headers;
     private final MessageStream<WatchRequest> stream;
     private final @Nullable Duration patience;
@@ -77,12 +86,14 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** @param leaderPatience how long a client that wants a leader waits for one */
     WatchCall(
             Request request,
-            WatchService service,
+            Services services,
             AnswerHeaders headers,
             MessageStream<WatchRequest> stream,
             Duration leaderPatience) {
         this.request = request;
-        this.service = service;
+        this.service = services.watches();
+        this.access = new StreamAccess(services);
+        this.cluster = services.cluster();
         this.headers = headers;
         this.stream = stream;
         this.patience = "true".equals(request.header(WANTS_LEADER)) ? leaderPatience : null;
@@ -123,38 +134,50 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     private void create(WatchCreateRequest asked, CompletableFuture<Long> here) {
         KeyRange range = KeyValues.watched(asked.getKey(), asked.getRangeEnd());
-        String reason = whyNot(asked, range);
-        if (reason != null) {
-            answers.add(refused(reason));
-            return;
-        }
-        long id = asked.getWatchId();
-        if (id == 0) {
-            while (watches.containsKey(nextId)) {
-                nextId++;
-            }
-            id = nextId++;
-        }
-        long first = asked.getStartRevision();
-        var wanted = new io.trivet.server.service.watch.WatchRequest(
-                WatchedKeys.of(range), first == 0 ? Start.NOW : Start.AT_ANY, first, false, Long.MAX_VALUE);
-        long newId = id;
-        CompletableFuture<Watch> opened = service.openHere(wanted, request.authorization()::isCurrent, patience, here);
         isBeginning = true;
-        opened.whenComplete((watch, failure) -> stream.execute(() -> {
-            isBeginning = false;
-            begin(newId, asked, watch, failure);
-            handleReceived();
-        }));
+        access.decide(request, now -> open(now, asked, range, here))
+                .whenComplete((watch, failure) -> stream.execute(() -> {
+                    isBeginning = false;
+                    begin(asked, watch, failure);
+                    handleReceived();
+                }));
     }
 
-    private void begin(long id, WatchCreateRequest asked, @Nullable Watch watch, @Nullable Throwable failure) {
+    /** @param now the request with what its client may do now */
+    private CompletableFuture<Watch> open(
+            Request now, WatchCreateRequest asked, KeyRange range, CompletableFuture<Long> here) {
+        long first = asked.getStartRevision();
+        if (first < 0) {
+            throw EtcdErrors.COMPACTED.exception();
+        }
+        now.authorization().require(Access.READ, range);
+        if (range.isEmpty()) {
+            throw EtcdErrors.EMPTY_WATCH.exception();
+        } else if (asked.getWatchId() != 0 && watches.containsKey(asked.getWatchId())) {
+            throw EtcdErrors.DUPLICATE_WATCH.exception();
+        }
+        var wanted = new io.trivet.server.service.watch.WatchRequest(
+                WatchedKeys.of(range), first == 0 ? Start.NOW : Start.AT_ANY, first, false, Long.MAX_VALUE);
+        return service.openHere(wanted, WatchCalls.watcher(now, range), patience, here);
+    }
+
+    private long newId(WatchCreateRequest asked) {
+        if (asked.getWatchId() != 0) {
+            return asked.getWatchId();
+        }
+        while (watches.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+
+    private void begin(WatchCreateRequest asked, @Nullable Watch watch, @Nullable Throwable failure) {
         if (watch == null) {
-            refuse(id, Objects.requireNonNull(failure));
+            refuse(asked, Objects.requireNonNull(failure));
         } else if (isClosed) {
             watch.close();
         } else {
-            begin(new WatchEvents(id, asked, headers, watch));
+            begin(new WatchEvents(newId(asked), asked, headers, watch));
         }
     }
 
@@ -165,23 +188,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         if (timer == null) {
             timer = stream.after(PROGRESS_INTERVAL, this::tick);
         }
-    }
-
-    private @Nullable String whyNot(WatchCreateRequest asked, KeyRange range) {
-        if (asked.getStartRevision() < 0) {
-            return EtcdErrors.COMPACTED.text();
-        }
-        try {
-            request.authorization().require(Access.READ, range);
-        } catch (FailureException e) {
-            return EtcdErrors.status(e, true).text();
-        }
-        if (range.isEmpty()) {
-            return "mvcc: watcher range is empty";
-        }
-        return watches.containsKey(asked.getWatchId()) && asked.getWatchId() != 0
-                ? "mvcc: duplicate watch ID provided on the WatchStream"
-                : null;
     }
 
     private WatchResponse refused(String reason) {
@@ -203,24 +209,41 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     }
 
     /** A watch whose past is forgotten is created, and then ends: so its client lists anew, and keeps the stream for others. */
-    private void refuse(long id, Throwable failure) {
+    private void refuse(WatchCreateRequest asked, Throwable failure) {
         Failure.Compacted past = compacted(failure);
+        GrpcStatus status = status(failure);
         if (past != null) {
+            long id = newId(asked);
             answers.add(created(id, service.revision()));
             answers.add(WatchEvents.compacted(id, headers.at(service.revision()), past.compactedRevision()));
-            return;
-        }
-        GrpcStatus status = EtcdErrors.status(failure, true);
-        if (status.code() == Code.UNAVAILABLE) {
+        } else if (status.equals(EtcdErrors.TOO_MANY_REQUESTS)) {
+            refuseForLackOfRoom();
+        } else if (status.code() == Code.UNAVAILABLE) {
             stream.end(status);
         } else {
             answers.add(refused(status.text()));
         }
     }
 
-    /** How the call ends with a watch that this node cannot serve any more. After any other code clients do not open their watches again. */
-    private static GrpcStatus end(FailureException failure) {
-        return new GrpcStatus(Code.UNAVAILABLE, EtcdErrors.status(failure, true).text());
+    /**
+     * A client gives up a watch that is refused, but opens all its watches anew, at the next node, when the call ends. In a cluster
+     * of one node that would only interrupt those that it has.
+     */
+    private void refuseForLackOfRoom() {
+        GrpcStatus full = EtcdErrors.forNextNode(EtcdErrors.TOO_MANY_REQUESTS);
+        if (watches.isEmpty()) {
+            stream.end(full);
+        } else if (cluster.members().size() == 1) {
+            answers.add(refused(full.text()));
+        } else {
+            isBeginning = true; // clients match answers to watches by their order
+            stream.after(STAY_WHEN_FULL, () -> stream.end(full));
+        }
+    }
+
+    private GrpcStatus status(Throwable failure) {
+        return EtcdErrors.status(
+                failure, !request.authorization().caller().token().isEmpty());
     }
 
     private static Failure.@Nullable Compacted compacted(Throwable failure) {
@@ -234,12 +257,17 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         if (events != null) {
             events.close();
             unfinished = unfinished == events ? null : unfinished;
-            answers.add(WatchResponse.newBuilder()
-                    .setHeader(headers.at(service.revision()))
-                    .setWatchId(events.id())
-                    .setCanceled(true)
-                    .build());
+            answers.add(cancelled(events, ""));
         }
+    }
+
+    private WatchResponse cancelled(WatchEvents events, String reason) {
+        return WatchResponse.newBuilder()
+                .setHeader(headers.at(service.revision()))
+                .setWatchId(events.id())
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build();
     }
 
     /**
@@ -324,8 +352,10 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             Failure.Compacted past = compacted(e);
             if (past != null) {
                 return WatchEvents.compacted(events.id(), headers.at(service.revision()), past.compactedRevision());
+            } else if (ErrorAnswers.isRefusal(e) && !request.authorization().hasEnded()) {
+                return cancelled(events, EtcdErrors.PERMISSION_DENIED.text());
             }
-            stream.end(end(e));
+            stream.end(EtcdErrors.forNextNode(status(e)));
             return null;
         }
     }

@@ -1,22 +1,26 @@
 package io.trivet.server.http.etcd;
 
 import io.trivet.etcd.WatchRequest;
+import io.trivet.server.auth.Authorization;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
-import io.trivet.server.service.watch.WatchService;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.service.watch.Watcher;
+import io.trivet.statemachine.command.KeyRange;
 import java.time.Duration;
 import java.util.List;
 
 /** {@code etcdserverpb.Watch}. */
 final class WatchCalls {
-    private final WatchService watches;
+    private final Services services;
     private final AnswerHeaders headers;
     private final Duration leaderPatience;
 
-    WatchCalls(WatchService watches, AnswerHeaders headers, Duration leaderPatience) {
-        this.watches = watches;
+    WatchCalls(Services services, AnswerHeaders headers, Duration leaderPatience) {
+        this.services = services;
         this.headers = headers;
         this.leaderPatience = leaderPatience;
     }
@@ -30,6 +34,12 @@ final class WatchCalls {
                         false,
                         2 * limits.maxKeyBytes() + EtcdApi.REST),
                 WatchRequest.getDefaultInstance(),
-                (request, stream) -> new WatchCall(request, watches, headers, stream, leaderPatience));
+                (request, stream) -> new WatchCall(request, services, headers, stream, leaderPatience));
+    }
+
+    /** The client of a watch that begins now, and goes on for as long as the client may read its keys. */
+    static Watcher watcher(Request request, KeyRange keys) {
+        Authorization lasting = request.authorization().lasting();
+        return new Watcher(() -> lasting.mayStillRead(keys), request.ownsConnection());
     }
 }

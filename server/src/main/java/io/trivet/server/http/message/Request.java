@@ -6,6 +6,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
@@ -77,6 +78,11 @@ public final class Request {
         return new Request(exchange, parameters, key, body, limits, authorization, departures, other);
     }
 
+    /** The same request with what its sender may do at a later moment. */
+    public Request withAuthorization(Authorization other) {
+        return new Request(exchange, parameters, key, body, limits, other, departures, timeout);
+    }
+
     /** The I/O thread of the connection. An answer that is sent from there wakes no other thread. */
     public Executor executor() {
         RequestThread thread = exchange.getAttachment(THREAD);
@@ -95,6 +101,11 @@ public final class Request {
     /** Whether the client speaks TLS to this node. */
     public boolean isEncrypted() {
         return exchange.getRequestScheme().equals("https");
+    }
+
+    /** Whether the request has its connection to itself for as long as it lasts, as over HTTP/1. */
+    public boolean ownsConnection() {
+        return exchange.getConnection() instanceof HttpServerConnection;
     }
 
     public byte[] body() {

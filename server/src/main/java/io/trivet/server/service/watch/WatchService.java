@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Begins watches, and ends them all when this node cannot serve them any more. Thread-safe; no method blocks. */
@@ -26,13 +24,12 @@ public final class WatchService implements AutoCloseable {
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final Store store;
-    private final int maxWatches;
+    private final WatchQuota quota;
     private final long maxUntold;
     private final Duration patience;
     private final StoreReads reads;
     private final LiveChanges live;
     private final TimerThread timer;
-    private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong begun = new AtomicLong();
 
     private final Map<Watch, Terms> open = new ConcurrentHashMap<>();
@@ -48,13 +45,11 @@ public final class WatchService implements AutoCloseable {
     /**
      * What ends a watch.
      *
-     * @param allowed whether the client may still watch; asked again and again, on any thread
      * @param patience how long this node may have heard of no leader; null for any time
      */
-    private record Terms(BooleanSupplier allowed, @Nullable Duration patience) {}
+    private record Terms(Watcher watcher, @Nullable Duration patience) {}
 
     /**
-     * @param maxWatches how many there may be; more are refused as overloaded
      * @param retained how many revisions are remembered at least
      * @param patience how long this node may have heard of no leader before the watches of {@link #open} end
      */
@@ -62,14 +57,14 @@ public final class WatchService implements AutoCloseable {
             Scheduler scheduler,
             KeyValueService keys,
             Store store,
-            int maxWatches,
+            WatchQuota quota,
             long retained,
             Duration patience,
             Metrics metrics) {
         this.scheduler = scheduler;
         this.keys = keys;
         this.store = store;
-        this.maxWatches = maxWatches;
+        this.quota = quota;
         this.maxUntold = retained / 4;
         this.patience = patience;
         this.reads = new StoreReads(scheduler, keys);
@@ -77,7 +72,7 @@ public final class WatchService implements AutoCloseable {
         this.timer = scheduler.timer("trivet-watch-timer");
         this.checkedAt = scheduler.nanoTime();
         this.awakeSince = checkedAt;
-        metrics.gauge("trivet.watches", "Open watches", count, AtomicInteger::get);
+        metrics.gauge("trivet.watches", "Open watches", open, Map::size);
         store.listen(live);
         timer.every(CHECK_INTERVAL, this::checkLeader);
         timer.every(CHECK_INTERVAL, this::checkAllowed);
@@ -86,14 +81,12 @@ public final class WatchService implements AutoCloseable {
     /**
      * Begins a watch, as of a moment at which this node has all that was acknowledged before the call.
      *
-     * @param allowed whether the client may still watch; asked again and again, on any thread
      * @return what the caller must close; or fails with {@link FailureException}
      */
-    public CompletableFuture<Watch> open(
-            WatchRequest request, BooleanSupplier allowed, Duration timeout, Executor caller) {
+    public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor caller) {
         // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes behind it.
         return keys.whenFresh(ReadOptions.linearizable(timeout), caller, Runnable::run, store::revision)
-                .thenApplyAsync(newest -> begin(request, newest, new Terms(allowed, patience)), caller);
+                .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, patience)), caller);
     }
 
     /** Where a watch of {@link #openHere} begins that is asked for now: see {@link KeyValueService#position}. */
@@ -105,14 +98,13 @@ public final class WatchService implements AutoCloseable {
      * Begins a watch where this node was when the request came. So the watch tells of each write that its client sends behind
      * the request, even if it does not wait. Needs no leader.
      *
-     * @param allowed as in {@link #open}
      * @param patience how long this node may have heard of no leader before the watch ends; null for any time
      * @param here what {@link #here} has returned then; the future completes as that one does
      * @return what the caller must close; or fails with {@link FailureException}
      */
     public CompletableFuture<Watch> openHere(
-            WatchRequest request, BooleanSupplier allowed, @Nullable Duration patience, CompletableFuture<Long> here) {
-        Terms terms = new Terms(allowed, patience);
+            WatchRequest request, Watcher watcher, @Nullable Duration patience, CompletableFuture<Long> here) {
+        Terms terms = new Terms(watcher, patience);
         return lacksLeader(terms)
                 ? keys.counted(CompletableFuture.failedFuture(withoutLeader()))
                 : here.thenApply(newest -> begin(request, newest, terms));
@@ -149,13 +141,14 @@ public final class WatchService implements AutoCloseable {
     }
 
     private Watch begin(WatchRequest request, long newest, Terms terms) {
-        if (!terms.allowed().getAsBoolean()) {
+        if (!terms.watcher().allowed().getAsBoolean()) {
             throw FailureException.tokenEnded();
         }
         WatchStart start = WatchStart.of(request, newest, store.compactedRevision());
-        if (count.incrementAndGet() > maxWatches) {
-            count.decrementAndGet();
-            throw counted(unavailable(Cause.OVERLOADED, "this node has as many watches as limits.max_watches allows"));
+        try {
+            quota.take(request.keys(), terms.watcher());
+        } catch (FailureException full) {
+            throw counted(full);
         }
         Watch watch = new Watch(begun.incrementAndGet(), request, start, live, reads, this::closed);
         open.put(watch, terms);
@@ -174,8 +167,9 @@ public final class WatchService implements AutoCloseable {
     }
 
     private void closed(Watch watch) {
-        if (open.remove(watch) != null) {
-            count.decrementAndGet();
+        Terms terms = open.remove(watch);
+        if (terms != null) {
+            quota.giveBack(watch.keys(), terms.watcher());
             live.remove(watch);
         }
     }
@@ -211,7 +205,7 @@ public final class WatchService implements AutoCloseable {
 
     private void checkAllowed() {
         open.forEach((watch, terms) -> {
-            if (!terms.allowed().getAsBoolean()) {
+            if (!terms.watcher().allowed().getAsBoolean()) {
                 watch.fail(FailureException.tokenEnded());
             }
         });

@@ -116,7 +116,14 @@ class WatchServiceTest {
         store = Store.open(folder.resolve("store"), "test", SMALL);
         KeyValueService keys = new KeyValueService(
                 SystemScheduler.INSTANCE, log, store, Runnable::run, 100, (message, cause) -> {}, metrics);
-        service = new WatchService(SystemScheduler.INSTANCE, keys, store, 100, 1_000, Duration.ofDays(1), metrics);
+        service = new WatchService(
+                SystemScheduler.INSTANCE,
+                keys,
+                store,
+                new WatchQuota(100, 100, Long.MAX_VALUE),
+                1_000,
+                Duration.ofDays(1),
+                metrics);
     }
 
     @AfterEach
@@ -128,7 +135,7 @@ class WatchServiceTest {
 
     private Watch open(WatchedKeys keys, long until) {
         WatchRequest request = new WatchRequest(keys, Start.NOW, 0, false, until);
-        return service.open(request, () -> true, Duration.ofSeconds(9), Runnable::run)
+        return service.open(request, new Watcher(() -> true, false), Duration.ofSeconds(9), Runnable::run)
                 .join();
     }
 
@@ -192,7 +199,7 @@ class WatchServiceTest {
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 3_000);
         Semaphore ready = new Semaphore(0);
         long lastTold = 0;
-        try (Watch watch = service.open(request, () -> true, Duration.ofSeconds(9), Runnable::run)
+        try (Watch watch = service.open(request, new Watcher(() -> true, false), Duration.ofSeconds(9), Runnable::run)
                 .join()) {
             for (boolean ended = false; !ended; ready.acquire(ended ? 0 : 1)) {
                 long before = lastTold;
@@ -224,7 +231,8 @@ class WatchServiceTest {
             asked.release();
             return true;
         };
-        try (Watch watch = service.openHere(request, allowed, Duration.ofMillis(1_500), service.here(Runnable::run))
+        try (Watch watch = service.openHere(
+                        request, new Watcher(allowed, false), Duration.ofMillis(1_500), service.here(Runnable::run))
                 .join()) {
             standsStill.set(true);
             asked.drainPermits();

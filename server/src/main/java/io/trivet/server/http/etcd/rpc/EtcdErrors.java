@@ -39,7 +39,7 @@ public final class EtcdErrors {
     public static final GrpcStatus PERMISSION_NOT_GRANTED = failed("permission is not granted to the role");
     static final GrpcStatus INVALID_TOKEN = of(Code.UNAUTHENTICATED, "invalid auth token");
     public static final GrpcStatus AUTH_IS_OFF = of(Code.FAILED_PRECONDITION, "authentication is not enabled");
-    static final GrpcStatus PERMISSION_DENIED = of(Code.PERMISSION_DENIED, "permission denied");
+    public static final GrpcStatus PERMISSION_DENIED = of(Code.PERMISSION_DENIED, "permission denied");
     public static final GrpcStatus COMPACTED = of(Code.OUT_OF_RANGE, "mvcc: required revision has been compacted");
     public static final GrpcStatus FUTURE_REVISION =
             of(Code.OUT_OF_RANGE, "mvcc: required revision is a future revision");
@@ -48,7 +48,7 @@ public final class EtcdErrors {
     public static final GrpcStatus NEGATIVE_LEASE = invalid("the ID of a lease must not be negative");
     public static final GrpcStatus TTL_TOO_LARGE = of(Code.OUT_OF_RANGE, "too large lease TTL");
     static final GrpcStatus NO_SPACE = of(Code.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
-    static final GrpcStatus TOO_MANY_REQUESTS = of(Code.RESOURCE_EXHAUSTED, "too many requests");
+    public static final GrpcStatus TOO_MANY_REQUESTS = of(Code.RESOURCE_EXHAUSTED, "too many requests");
     static final GrpcStatus TOO_LONG_FOR_JSON =
             of(Code.RESOURCE_EXHAUSTED, "the answer is too long for JSON; set a limit");
 
@@ -63,6 +63,12 @@ public final class EtcdErrors {
     static final GrpcStatus STOPPED = of(Code.UNAVAILABLE, "server stopped");
     static final GrpcStatus TIMED_OUT = of(Code.UNAVAILABLE, "request timed out");
     public static final GrpcStatus BAD_TRANSFEREE = of(Code.FAILED_PRECONDITION, "bad leader transferee");
+
+    /** etcd cancels a watch with these texts. */
+    public static final GrpcStatus EMPTY_WATCH = new GrpcStatus(Code.INVALID_ARGUMENT, "mvcc: watcher range is empty");
+
+    public static final GrpcStatus DUPLICATE_WATCH =
+            new GrpcStatus(Code.INVALID_ARGUMENT, "mvcc: duplicate watch ID provided on the WatchStream");
 
     /** etcd's own servers for locks and elections have no codes for these. */
     public static final GrpcStatus SESSION_EXPIRED = new GrpcStatus(Code.UNKNOWN, "mutex: session is expired");
@@ -130,6 +136,11 @@ public final class EtcdErrors {
             case "no_such_route" -> new GrpcStatus(Code.UNIMPLEMENTED, problem.detail());
             default -> of(code(problem.status()), problem.detail());
         };
+    }
+
+    /** Ends a stream that this node cannot serve. After any other code clients do not open their watches again. */
+    public static GrpcStatus forNextNode(GrpcStatus status) {
+        return new GrpcStatus(Code.UNAVAILABLE, status.text());
     }
 
     /** What a failure to log in is called: a wrong secret is a wrong password here. */

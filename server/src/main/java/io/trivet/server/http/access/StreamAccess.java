@@ -1,0 +1,55 @@
+package io.trivet.server.http.access;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.service.Failure;
+import io.trivet.server.service.FailureException;
+import io.trivet.server.service.TokenService;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Decides about each message of a stream by what its client may do when the message comes. A stream can last for months, in which
+ * its user gains and loses roles. The same goes for each step of a long deletion. Thread-safe; no method blocks.
+ */
+public final class StreamAccess {
+    private final Scheduler scheduler;
+    private final TokenService tokens;
+
+    public StreamAccess(Services services) {
+        this.scheduler = services.scheduler();
+        this.tokens = services.tokens();
+    }
+
+    /**
+     * Does what a message asks for. A refusal is certain: this node had heard of all changes of users and roles.
+     *
+     * @param stream the request that has opened the stream
+     * @param action checks the permissions of the request that it gets, and has done nothing if it is refused. Runs here, and
+     *     perhaps again on the request's thread
+     */
+    public <T> CompletableFuture<T> decide(Request stream, Function<Request, CompletableFuture<T>> action) {
+        return attempt(stream, action, Deadline.after(stream.timeout(), scheduler), true);
+    }
+
+    private <T> CompletableFuture<T> attempt(
+            Request stream, Function<Request, CompletableFuture<T>> action, Deadline deadline, boolean isFirst) {
+        Request now;
+        try {
+            now = stream.withAuthorization(stream.authorization().now());
+        } catch (FailureException ended) {
+            return CompletableFuture.failedFuture(ended);
+        }
+        return CompletableFuture.completedFuture(now).thenCompose(action).exceptionallyCompose(failure -> {
+            boolean wasChangedMeanwhile = ErrorAnswers.is(Failure.Unauthenticated.class, failure);
+            boolean mayBeBehind = isFirst && ErrorAnswers.isRefusal(failure);
+            if (!mayBeBehind && (!wasChangedMeanwhile || deadline.hasPassed())) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return tokens.latest(stream.timeout(), stream.executor())
+                    .thenComposeAsync(all -> attempt(stream, action, deadline, false), stream.executor());
+        });
+    }
+}

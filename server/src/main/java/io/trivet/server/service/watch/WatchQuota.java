@@ -1,0 +1,61 @@
+package io.trivet.server.service.watch;
+
+import io.trivet.server.service.Failure;
+import io.trivet.server.service.FailureException;
+
+/** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
+public final class WatchQuota {
+    /** About how much memory a watch takes beside its keys. */
+    private static final int WATCH_BYTES = 1_500;
+
+    /** A watch has its keys as the client has sent them, and as it looks for them. */
+    private static final int COPIES_OF_KEYS = 2;
+
+    private final int maxWatches;
+    private final int maxOwned;
+    private final long maxBytes;
+
+    private int watches;
+    private int owned;
+    private long bytes;
+
+    /**
+     * @param maxConnections of all clients. Watches leave a tenth of them to writes, and to probes of whether the node is ready
+     * @param maxBytes how much memory all watches may take while they wait
+     */
+    public WatchQuota(int maxWatches, int maxConnections, long maxBytes) {
+        this.maxWatches = maxWatches;
+        this.maxOwned = Math.max(1, maxConnections - maxConnections / 10);
+        this.maxBytes = maxBytes;
+    }
+
+    /** @throws FailureException when there is no room for the watch */
+    synchronized void take(WatchedKeys keys, Watcher watcher) {
+        if (watches == maxWatches) {
+            throw overloaded("this node has as many watches as limits.max_watches allows");
+        } else if (watcher.ownsConnection() && owned == maxOwned) {
+            throw overloaded("watches have nine tenths of the connections that this node accepts");
+        } else if (bytes + bytes(keys) > maxBytes) {
+            throw overloaded("watches take all the memory that this node has for them");
+        }
+        add(1, keys, watcher);
+    }
+
+    synchronized void giveBack(WatchedKeys keys, Watcher watcher) {
+        add(-1, keys, watcher);
+    }
+
+    private void add(int count, WatchedKeys keys, Watcher watcher) {
+        watches += count;
+        owned += watcher.ownsConnection() ? count : 0;
+        bytes += count * bytes(keys);
+    }
+
+    private static long bytes(WatchedKeys keys) {
+        return WATCH_BYTES + COPIES_OF_KEYS * keys.bytes();
+    }
+
+    private static FailureException overloaded(String detail) {
+        return new FailureException(new Failure.Unavailable(Failure.Cause.OVERLOADED, detail));
+    }
+}

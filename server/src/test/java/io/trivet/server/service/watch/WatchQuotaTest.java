@@ -1,0 +1,42 @@
+package io.trivet.server.service.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.trivet.server.service.FailureException;
+import io.trivet.statemachine.command.KeyRange;
+import org.junit.jupiter.api.Test;
+
+class WatchQuotaTest {
+    private static final WatchedKeys SHORT = WatchedKeys.of(KeyRange.ofKey(new byte[1]));
+    private static final WatchedKeys LONG = WatchedKeys.of(KeyRange.ofKey(new byte[4096]));
+    private static final Watcher OWNING = new Watcher(() -> true, true);
+    private static final Watcher SHARING = new Watcher(() -> true, false);
+
+    private final WatchQuota quota = new WatchQuota(100, 10, 400_000);
+
+    private int fill(WatchedKeys keys, Watcher watcher) {
+        int taken = 0;
+        try {
+            for (; taken < 1_000; taken++) {
+                quota.take(keys, watcher);
+            }
+        } catch (FailureException full) {
+            quota.giveBack(keys, watcher);
+            quota.take(keys, watcher);
+            assertThrows(FailureException.class, () -> quota.take(keys, watcher));
+        }
+        return taken;
+    }
+
+    @Test
+    void onlyWatchesWithAConnectionOfTheirOwnCountForTheConnections() {
+        assertEquals(9, fill(SHORT, OWNING));
+        assertEquals(91, fill(SHORT, SHARING));
+    }
+
+    @Test
+    void longKeysFillTheMemoryFirst() {
+        assertEquals(22, fill(LONG, SHARING));
+    }
+}
