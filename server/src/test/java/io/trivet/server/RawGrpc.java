@@ -21,6 +21,7 @@ import java.util.Set;
 final class RawGrpc implements AutoCloseable {
     static final String PUT = "/etcdserverpb.KV/Put";
     static final String RANGE = "/etcdserverpb.KV/Range";
+    static final String DELETE = "/etcdserverpb.KV/DeleteRange";
     static final String WATCH = "/etcdserverpb.Watch/Watch";
     static final String KEEP_ALIVE = "/etcdserverpb.Lease/LeaseKeepAlive";
     static final String AUTHENTICATE = "/etcdserverpb.Auth/Authenticate";

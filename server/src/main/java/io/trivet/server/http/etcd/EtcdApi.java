@@ -42,9 +42,7 @@ public final class EtcdApi {
     public static List<EtcdMethod> methods(Services services, Authenticator authenticator, NodeConfig config) {
         ClusterService cluster = services.cluster();
         EtcdWrites writes = new EtcdWrites(
-                services.scheduler(),
-                new ClientWrites(services.keys(), services.leases()),
-                () -> cluster.hasLevel(Level.FOURTH_RELEASE));
+                new ClientWrites(services.keys(), services.leases()), () -> cluster.hasLevel(Level.FOURTH_RELEASE));
         AnswerHeaders headers = new AnswerHeaders(cluster.clusterId(), cluster.nodeId(), cluster::term);
         EtcdMethods methods = new EtcdMethods(new AnswerLimits(
                 services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()));

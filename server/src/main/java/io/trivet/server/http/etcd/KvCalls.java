@@ -43,12 +43,14 @@ final class KvCalls {
     private final KeyValueService keys;
     private final ListService lists;
     private final EtcdWrites writes;
+    private final RangeDeletions deletions;
     private final AnswerHeaders headers;
 
     KvCalls(Services services, EtcdWrites writes, AnswerHeaders headers) {
         this.keys = services.keys();
         this.lists = services.lists();
         this.writes = writes;
+        this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
     }
 
@@ -138,7 +140,8 @@ final class KvCalls {
     private CompletableFuture<DeleteRangeResponse> delete(Request request, DeleteRangeRequest asked) {
         Operation delete = new Transactions(request).delete(asked);
         if (delete instanceof Operation.DeleteRange all && !all.returnsRecords()) {
-            return writes.delete(request, all.range())
+            return deletions
+                    .delete(request, all.range())
                     .thenApply(ended -> DeleteRangeResponse.newBuilder()
                             .setHeader(headers.at(ended.revision()))
                             .setDeleted(ended.records())

@@ -1,0 +1,68 @@
+package io.trivet.server.http.etcd;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.access.StepwiseDeletion;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.service.Failure;
+import io.trivet.server.service.FailureException;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Operation;
+import io.trivet.statemachine.outcome.OperationResult;
+import io.trivet.statemachine.outcome.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+/** Deletes the records of ranges: at one revision, or in steps where they are too many for that. Thread-safe. */
+final class RangeDeletions {
+    /** Each has the keys of a step in memory, and goes on when its client has left. */
+    private static final int MAX_IN_STEPS = 16;
+
+    private final Services services;
+    private final EtcdWrites writes;
+    private final Semaphore inSteps = new Semaphore(MAX_IN_STEPS);
+
+    RangeDeletions(Services services, EtcdWrites writes) {
+        this.services = services;
+        this.writes = writes;
+    }
+
+    /**
+     * Completes with the last revision and how many records there were. The request's timeout ends the wait for the first outcome,
+     * and the longest timeout that for the steps. Neither ends the deletion.
+     */
+    CompletableFuture<Outcome.Ended> delete(Request request, KeyRange range) {
+        Request patient = request.withTimeout(request.limits().maxTimeout());
+        Operation all = new Operation.DeleteRange(range, 0);
+        CompletableFuture<Outcome> first =
+                writes.outcome(patient, new Command.Transaction(List.of(), List.of(all), List.of()));
+        CompletableFuture<Outcome.Ended> whole = first.thenCompose(outcome -> StepwiseDeletion.isTooLarge(outcome)
+                ? inSteps(patient, range, outcome.revision())
+                : CompletableFuture.completedFuture(atOnce(outcome)));
+        return inTime(request, first).thenCompose(begun -> inTime(patient, whole));
+    }
+
+    private static Outcome.Ended atOnce(Outcome outcome) {
+        Outcome.Transacted done = (Outcome.Transacted) ClientWrites.done(outcome);
+        return new Outcome.Ended(
+                done.revision(), ((OperationResult.Deleted) done.results().get(0)).count());
+    }
+
+    private CompletableFuture<Outcome.Ended> inSteps(Request request, KeyRange range, long revision) {
+        if (!inSteps.tryAcquire()) {
+            throw new FailureException(
+                    new Failure.Unavailable(Failure.Cause.OVERLOADED, "this node deletes too many large ranges"));
+        }
+        return new StepwiseDeletion(services, request, range, revision)
+                .run()
+                .whenComplete((done, failure) -> inSteps.release());
+    }
+
+    private <T> CompletableFuture<T> inTime(Request request, CompletableFuture<T> deletion) {
+        return Deadline.after(request.timeout(), services.scheduler())
+                .bound(deletion, () -> new FailureException(new Failure.Unknown("the deletion goes on")));
+    }
+}
