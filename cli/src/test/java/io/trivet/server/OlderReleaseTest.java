@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Opens what a node of an older release has left: {@code level-1.zip} has its data folder after a stop, the same after a kill
  * -9, and a backup. All three hold the same records at revision 188. {@code level-4.zip} has the data folder of a node of the second
- * release, which has booked an order once.
+ * release, which has booked an order once. {@code level-6.zip} has that of a node of 0.4.0, which has answered each of
+ * {@code repeated-requests.txt}.
  */
 class OlderReleaseTest {
     private static final long REVISION = 188;
@@ -116,6 +117,31 @@ class OlderReleaseTest {
             assertEquals(
                     "true", answer.headers().firstValue("Idempotency-Replayed").orElse(""));
             assertEquals("1", node.send("GET", "/v1/kv/booked", null).body());
+        }
+    }
+
+    /** The digest of a request is over the bytes of its command, so a request must stay the same command, with the same bytes. */
+    @Test
+    void when_anyRequestIsRepeatedAfterTheUpgrade_then_itIsKnownAsTheSame() throws Exception {
+        TestNode.deleteTree(folder.resolve("stopped"));
+        unpack("/level-6.zip");
+        List<String> lines = Files.readAllLines(Path.of("src/test/resources/repeated-requests.txt"));
+        try (TestNode node = new TestNode(folder.resolve("config"), identity("stopped", "fourth-release"))) {
+            node.awaitReady();
+            node.awaitLevel(Level.NEWEST);
+            for (int i = 1; i < lines.size(); i++) {
+                String[] request = lines.get(i).split(" ?\\| ?", -1);
+                List<String> headers = new ArrayList<>(List.of("Idempotency-Key", "request-" + i));
+                headers.addAll(request[2].isEmpty() ? List.of() : List.of(request[2].split(": ")));
+                HttpResponse<String> answer = node.send(
+                        request[0],
+                        request[1],
+                        request[3].isEmpty() ? null : request[3],
+                        headers.toArray(String[]::new));
+                assertTrue(
+                        answer.headers().firstValue("Idempotency-Replayed").isPresent(),
+                        lines.get(i) + ": " + answer.body());
+            }
         }
     }
 

@@ -8,8 +8,11 @@ import java.util.List;
  * reads; golden-bytes tests pin it. Equal proposals have equal bytes. Stateless.
  */
 public final class ProposalCodec {
-    /** The newest version, that of all entries in a cluster of level 5: older builds ask to be upgraded. */
-    static final int VERSION = 6;
+    /** The version of all entries in a cluster of level 5 or 6, and of entries with a command that needs one of these. */
+    private static final int THIRD_RELEASE = 6;
+
+    /** The newest version: older builds ask to be upgraded. */
+    static final int VERSION = THIRD_RELEASE;
 
     /** The version of entries with a command that needs level 4. */
     private static final int TOKENS = 5;
@@ -35,7 +38,10 @@ public final class ProposalCodec {
 
     private ProposalCodec() {}
 
-    /** Encodes a proposal in the oldest format that can hold it, which any member reads that may have to. */
+    /**
+     * Encodes a proposal in the oldest format that can hold it, which any member reads that may have to. These bytes never change,
+     * whatever formats come later: the digests of {@link IdempotencyKey} are over them, and outlast an upgrade.
+     */
     public static byte[] encode(Proposal proposal) {
         return encode(proposal, Level.OLDEST);
     }
@@ -78,6 +84,7 @@ public final class ProposalCodec {
             case Level.TRANSACTIONS -> TRANSACTIONS;
             case Level.EXPIRY -> TIMED;
             case Level.TOKENS -> TOKENS;
+            case Level.THIRD_RELEASE, Level.FOURTH_RELEASE -> THIRD_RELEASE;
             default -> VERSION;
         };
     }
