@@ -108,8 +108,8 @@ limits:
   max_inflight_reads: 16384  # an integer from 1 to 1000000
   # How many reads may wait for a change, and how many requests for a lock; more are refused as overload.
   max_waits: 10000  # an integer from 1 to 1000000
-  # How many watches may be open, at most nine tenths of http.max_connections; more are refused as overload.
-  max_watches: 10000  # an integer from 1 to 1000000
+  # How many watches may be open; more are refused as overload. See docs/disk-and-memory.md for their other limits.
+  max_watches: 50000  # an integer from 1 to 1000000
   # How many entries a page of a list may be asked for.
   max_page: 1000  # an integer from 1 to 10000
   # How many long lists are read from the store at the same time, a thread each; the others take turns.

@@ -240,8 +240,8 @@ public final class Settings {
     static final Setting<Integer> MAX_WATCHES = setting(
             "limits.max_watches",
             integer(1, 1_000_000),
-            "10000",
-            "How many watches may be open, at most nine tenths of http.max_connections; more are refused as overload.");
+            "50000",
+            "How many watches may be open; more are refused as overload. See docs/disk-and-memory.md for their other limits.");
     static final Setting<Integer> MAX_PAGE = setting(
             "limits.max_page", integer(1, 10_000), "1000", "How many entries a page of a list may be asked for.");
     static final Setting<Integer> MAX_LISTS = setting(
