@@ -63,6 +63,10 @@ final class Api implements AutoCloseable {
                 .build();
     }
 
+    List<URI> nodes() {
+        return nodes;
+    }
+
     /** Has each answer of a later step pass through this function. */
     void received(UnaryOperator<Message> function) {
         received = function;

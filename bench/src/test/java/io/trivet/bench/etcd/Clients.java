@@ -2,6 +2,7 @@ package io.trivet.bench.etcd;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolver;
@@ -60,22 +61,22 @@ final class Clients implements AutoCloseable {
     }
 
     /** Makes a call, from protobuf's text format. */
-    static Message call(ManagedChannel client, String name, String request) {
+    static Message call(Channel client, String name, String request) {
         return call(client, name, request, LIMIT_SECONDS);
     }
 
-    private static Message call(ManagedChannel client, String name, String request, int seconds) {
+    private static Message call(Channel client, String name, String request, int seconds) {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(seconds, TimeUnit.SECONDS);
         return ClientCalls.blockingServerStreamingCall(client, Rpc.named(name), options, Rpc.request(name, request))
                 .next();
     }
 
     /** The code with which a call ends. */
-    static String outcome(ManagedChannel client, String name, String request) {
+    static String outcome(Channel client, String name, String request) {
         return outcome(client, name, request, LIMIT_SECONDS);
     }
 
-    private static String outcome(ManagedChannel client, String name, String request, int seconds) {
+    private static String outcome(Channel client, String name, String request, int seconds) {
         try {
             call(client, name, request, seconds);
             return "OK";
@@ -91,7 +92,7 @@ final class Clients implements AutoCloseable {
     }
 
     /** As {@link #outcome}, in a thread of its own. */
-    static CompletableFuture<String> pending(ManagedChannel client, String name, String request, int seconds) {
+    static CompletableFuture<String> pending(Channel client, String name, String request, int seconds) {
         return CompletableFuture.supplyAsync(
                 () -> outcome(client, name, request, seconds), task -> new Thread(task, name).start());
     }

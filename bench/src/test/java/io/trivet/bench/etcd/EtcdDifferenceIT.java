@@ -1,23 +1,32 @@
 package io.trivet.bench.etcd;
 
 import io.trivet.torture.workload.Seed;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster answers as etcd does, but for {@link KnownDifference#ALL}. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdDifferenceIT {
 
     private static Systems systems;
+    private static Map<String, Api> apis;
     private static Comparison comparison;
 
     @BeforeAll
     static void start() {
         systems = new Systems();
-        comparison = new Comparison(systems.etcd("etcd"), systems.trivet("beside-etcd"), KnownDifference.ALL);
+        apis = Map.of("etcd", systems.etcd("etcd"), "trivet", systems.trivet("beside-etcd"));
+        comparison = new Comparison(apis.get("etcd"), apis.get("trivet"), KnownDifference.ALL);
     }
 
     @AfterAll
@@ -28,6 +37,18 @@ class EtcdDifferenceIT {
     @TestFactory
     Stream<DynamicTest> scripts() {
         return Systems.tests(comparison);
+    }
+
+    /** Last, because the comparisons want systems that never had users. */
+    @ParameterizedTest
+    @Order(Integer.MAX_VALUE)
+    @ValueSource(strings = {"etcd", "trivet"})
+    void when_clientsShareANode_then_noneCostsAnotherOneAnything(String system) {
+        try (Neighbours neighbours = new Neighbours(apis.get(system).nodes())) {
+            neighbours.watchMuch();
+            neighbours.leaveADeletion();
+            neighbours.shareUsers();
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.trivet.bench.etcd;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.MethodDescriptor;
@@ -8,8 +9,15 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.protobuf.ProtoUtils;
 import io.trivet.etcd.AlarmRequest;
 import io.trivet.etcd.AlarmResponse;
+import io.trivet.etcd.AuthDisableRequest;
+import io.trivet.etcd.AuthEnableRequest;
+import io.trivet.etcd.AuthRoleAddRequest;
+import io.trivet.etcd.AuthRoleGrantPermissionRequest;
 import io.trivet.etcd.AuthStatusRequest;
 import io.trivet.etcd.AuthStatusResponse;
+import io.trivet.etcd.AuthUserAddRequest;
+import io.trivet.etcd.AuthUserGrantRoleRequest;
+import io.trivet.etcd.AuthUserRevokeRoleRequest;
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.AuthenticateResponse;
 import io.trivet.etcd.CampaignRequest;
@@ -86,6 +94,16 @@ final class Rpc {
         add("Maintenance/Defragment", DefragmentRequest.getDefaultInstance(), DefragmentResponse.getDefaultInstance());
         add("Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), AuthStatusResponse.getDefaultInstance());
         add("Auth/Authenticate", AuthenticateRequest.getDefaultInstance(), AuthenticateResponse.getDefaultInstance());
+        add("Auth/AuthEnable", AuthEnableRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        add("Auth/AuthDisable", AuthDisableRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        add("Auth/UserAdd", AuthUserAddRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        add("Auth/UserGrantRole", AuthUserGrantRoleRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        add("Auth/UserRevokeRole", AuthUserRevokeRoleRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        add("Auth/RoleAdd", AuthRoleAddRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        add(
+                "Auth/RoleGrantPermission",
+                AuthRoleGrantPermissionRequest.getDefaultInstance(),
+                Empty.getDefaultInstance());
         add("v3lockpb.Lock/Lock", LockRequest.getDefaultInstance(), LockResponse.getDefaultInstance());
         add("v3lockpb.Lock/Unlock", UnlockRequest.getDefaultInstance(), UnlockResponse.getDefaultInstance());
         add(
