@@ -157,7 +157,7 @@ public final class Node implements AutoCloseable {
                 config.raft(),
                 raft.log()::staleness,
                 () -> raft.log().readBarrier(Deadline.after(readTimeout, scheduler), Runnable::run),
-                raft::isCutOff,
+                raft::contact,
                 http::serveGrpc));
         serving.start();
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves

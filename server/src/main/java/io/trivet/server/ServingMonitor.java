@@ -3,9 +3,9 @@ package io.trivet.server;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.raft.election.Contact;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether this node can serve: from its first confirmed read on, when it has a leader and all that was acknowledged before, until it is cut
- * off from the other members. While no member has a leader, a node that served goes on, as clients find no better one. Has a thread of its own, as
+ * off from the other members. While no member can have a leader, a node that has served does so, as clients find no better one. Has a thread of its own, as
  * connecting to the others may block it.
  */
 final class ServingMonitor implements AutoCloseable {
@@ -25,7 +25,7 @@ final class ServingMonitor implements AutoCloseable {
     private final Scheduler scheduler;
     private final Supplier<@Nullable Duration> staleness;
     private final Supplier<CompletableFuture<Void>> read;
-    private final BooleanSupplier isCutOff;
+    private final Supplier<Contact> contact;
     private final Consumer<Boolean> serves;
     private final Duration patience;
     private final TimerThread thread;
@@ -36,7 +36,7 @@ final class ServingMonitor implements AutoCloseable {
     /**
      * @param staleness the age of the last confirmed read; null before the first
      * @param read has a read confirmed
-     * @param isCutOff whether other members may have a leader that this node does not know; may block
+     * @param contact asked while no read is confirmed; may block
      * @param serves receives each change; false is assumed at first
      */
     ServingMonitor(
@@ -44,12 +44,12 @@ final class ServingMonitor implements AutoCloseable {
             NodeConfig.Raft timing,
             Supplier<@Nullable Duration> staleness,
             Supplier<CompletableFuture<Void>> read,
-            BooleanSupplier isCutOff,
+            Supplier<Contact> contact,
             Consumer<Boolean> serves) {
         this.scheduler = scheduler;
         this.staleness = staleness;
         this.read = read;
-        this.isCutOff = isCutOff;
+        this.contact = contact;
         this.serves = serves;
         // By then an election would have ended, and writes that wait for it are refused.
         this.patience = timing.electionTimeout().multipliedBy(2).plus(timing.freshnessProbeInterval());
@@ -65,10 +65,14 @@ final class ServingMonitor implements AutoCloseable {
     Duration check() {
         Duration age = staleness.get();
         boolean isFresh = age != null && age.compareTo(patience) <= 0;
-        if (isFresh != isServing && (isFresh || wasCutOff())) {
-            isServing = isFresh;
-            serves.accept(isFresh);
-            LOG.info(isFresh ? "gRPC is served now" : "gRPC is not served now: this node is cut off from the others");
+        boolean canServe = isFresh || (age != null && canServeWithoutLeader());
+        if (canServe != isServing) {
+            isServing = canServe;
+            serves.accept(canServe);
+            LOG.info(
+                    canServe
+                            ? "gRPC is served now"
+                            : "gRPC is not served now: this node is cut off from the others, and answers only serializable reads");
         }
         if (!isServing && reading.isDone()) {
             reading = read.get();
@@ -77,13 +81,17 @@ final class ServingMonitor implements AutoCloseable {
         return isServing && untilOld.compareTo(INTERVAL) > 0 ? untilOld : INTERVAL;
     }
 
-    private boolean wasCutOff() {
+    private boolean canServeWithoutLeader() {
         if (scheduler.nanoTime() - checkedAt < CUT_OFF_CHECK_NANOS) {
-            return false;
+            return isServing;
         }
-        boolean result = isCutOff.getAsBoolean();
+        Contact now = contact.get();
         checkedAt = scheduler.nanoTime();
-        return result;
+        return switch (now) {
+            case LEADER -> isServing;
+            case CUT_OFF -> false;
+            case NO_MAJORITY -> true;
+        };
     }
 
     @Override

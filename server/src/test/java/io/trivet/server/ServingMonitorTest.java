@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.raft.election.Contact;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ class ServingMonitorTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<Boolean> changes = new ArrayList<>();
     private Duration staleness;
-    private boolean isCutOff;
+    private Contact contact = Contact.NO_MAJORITY;
     private int reads;
     private int checks;
     private ServingMonitor monitor;
@@ -37,7 +38,7 @@ class ServingMonitorTest {
                 },
                 () -> {
                     checks++;
-                    return isCutOff;
+                    return contact;
                 },
                 changes::add);
     }
@@ -60,7 +61,7 @@ class ServingMonitorTest {
     @Test
     void when_theNodeIsCutOff_then_itServesAgainOnceAReadIsConfirmed() {
         check(Duration.ZERO);
-        isCutOff = true;
+        contact = Contact.CUT_OFF;
         check(LONG);
         check(LONG);
         check(Duration.ZERO);
@@ -72,6 +73,22 @@ class ServingMonitorTest {
         check(Duration.ZERO);
         check(LONG);
         assertEquals(List.of(true), changes);
+    }
+
+    @Test
+    void when_aNodeThatIsCutOffLearnsThatTheOthersHaveEnded_then_itServesAgain() {
+        check(Duration.ZERO);
+        for (Contact now : List.of(Contact.LEADER, Contact.CUT_OFF, Contact.LEADER)) {
+            contact = now;
+            scheduler.advance(Duration.ofSeconds(1));
+            check(LONG);
+        }
+        assertEquals(List.of(true, false), changes);
+
+        contact = Contact.NO_MAJORITY;
+        scheduler.advance(Duration.ofSeconds(1));
+        check(LONG);
+        assertEquals(List.of(true, false, true), changes);
     }
 
     /** Each time it may wait for the other members. */
@@ -93,7 +110,7 @@ class ServingMonitorTest {
         assertEquals(PATIENCE, check(Duration.ZERO));
         assertEquals(PATIENCE.minusSeconds(1), check(Duration.ofSeconds(1)));
         assertEquals(Duration.ofMillis(50), check(PATIENCE));
-        isCutOff = true;
+        contact = Contact.CUT_OFF;
         assertEquals(Duration.ofMillis(50), check(LONG));
         assertEquals(List.of(true, false), changes);
     }

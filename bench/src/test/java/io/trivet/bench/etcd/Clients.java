@@ -76,7 +76,7 @@ final class Clients implements AutoCloseable {
         return outcome(client, name, request, LIMIT_SECONDS);
     }
 
-    private static String outcome(Channel client, String name, String request, int seconds) {
+    static String outcome(Channel client, String name, String request, int seconds) {
         try {
             call(client, name, request, seconds);
             return "OK";

@@ -1,15 +1,22 @@
 package io.trivet.bench.etcd;
 
+import static io.trivet.bench.etcd.Clients.outcome;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.grpc.Channel;
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.failover.EtcdMembers;
 import io.trivet.bench.load.failover.FailingCluster;
 import io.trivet.bench.load.failover.Failure;
 import io.trivet.bench.load.failover.TrivetMembers;
+import io.trivet.etcd.StatusResponse;
 import io.trivet.torture.cluster.Own;
+import io.trivet.torture.cluster.Poll;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,8 +29,10 @@ class EtcdTroubleIT {
 
     private static final Path FOLDER = Path.of("target", "it", "trouble");
 
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
     private static FailingCluster etcd;
-    private static FailingCluster trivet;
+    private static TrivetMembers trivet;
 
     @BeforeAll
     static void start() {
@@ -61,6 +70,93 @@ class EtcdTroubleIT {
     void when_aFollowerIsCutOff_then_clientsSeeTheSame() {
         Own.NETWORK.missing().ifPresent(reason -> assumeTrue(false, reason));
         compare(Failure.CUT, false);
+    }
+
+    @Test
+    void when_twoMembersLoseTheirPower_then_theLastOneAnswersSerializableReads() {
+        CompletableFuture<Void> ofEtcd = CompletableFuture.runAsync(() -> losePower(etcd));
+        losePower(trivet);
+        ofEtcd.join();
+    }
+
+    /** Processes that stand still are as silent as machines without power. Then the machines are back, without them. */
+    private static void losePower(FailingCluster cluster) {
+        try (Clients clients = new Clients(cluster.endpoints())) {
+            awaitAll(clients);
+            List.of(1, 2).forEach(member -> Failure.HANG.strike(cluster, member));
+            try {
+                long noticed = System.nanoTime() + Duration.ofSeconds(5).toNanos();
+                Poll.until("the member has had time to notice", PATIENCE, () -> {
+                    assertNotEquals("OK", outcome(clients.member(0), "Range", "key: 'a'", 1));
+                    return System.nanoTime() > noticed;
+                });
+                requireSerializableReads(cluster, 0);
+            } finally {
+                List.of(1, 2).forEach(member -> Failure.CRASH.strike(cluster, member));
+            }
+            try {
+                requireSerializableReads(cluster, 0);
+                Poll.until(
+                        "a watch begins",
+                        PATIENCE,
+                        () -> outcome(clients.member(0), "Watch", "create_request { key: 'a' }", 5)
+                                .equals("OK"));
+            } finally {
+                List.of(1, 2).forEach(cluster::start);
+            }
+            awaitAll(clients);
+        }
+    }
+
+    /** A member of etcd hears its leader over connections that it opens itself, so it would lose its leader. */
+    @Test
+    void when_aFollowerHearsItsLeaderButIsNotHeard_then_itsClientsGoToTheOthers() {
+        Own.NETWORK.missing().ifPresent(reason -> assumeTrue(false, reason));
+        try (Clients clients = new Clients(trivet.endpoints())) {
+            awaitAll(clients);
+            StatusResponse first = (StatusResponse) Clients.call(clients.member(0), "Status", "");
+            int follower = first.getLeader() == first.getHeader().getMemberId() ? 1 : 0;
+            Clients.call(clients.all(), "Put", "key: 'a'");
+            trivet.mute(follower);
+            try {
+                Poll.until(
+                        "no call fails for as long as a client takes to connect twice",
+                        PATIENCE,
+                        () -> allSucceed(clients));
+                requireSerializableReads(trivet, follower);
+            } finally {
+                trivet.reconnect();
+            }
+            awaitAll(clients);
+        }
+    }
+
+    private static boolean allSucceed(Clients clients) {
+        long end = System.nanoTime() + Duration.ofSeconds(2).toNanos();
+        for (int i = 0; i < 10 || System.nanoTime() < end; i++) {
+            String call = i % 2 == 0 ? "Put" : "Range";
+            if (!outcome(clients.all(), call, "key: 'a'", 2).equals("OK")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static void requireSerializableReads(FailingCluster cluster, int member) {
+        try (Clients newcomer = new Clients(cluster.endpoints())) {
+            assertEquals("OK", Clients.outcome(newcomer.member(member), "Range", "key: 'a' serializable: true"));
+            assertEquals("OK", Clients.outcome(newcomer.member(member), "Status", ""));
+        }
+    }
+
+    private static void awaitAll(Clients clients) {
+        for (int member = 0; member < 3; member++) {
+            Channel client = clients.member(member);
+            Poll.until(
+                    "a member serves",
+                    PATIENCE,
+                    () -> Clients.outcome(client, "Range", "key: 'a'").equals("OK"));
+        }
     }
 
     private static void compare(Failure failure, boolean ofLeader) {

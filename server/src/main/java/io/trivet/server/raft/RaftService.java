@@ -9,6 +9,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
 import io.trivet.server.raft.membership.Cluster;
 import io.trivet.server.raft.membership.ClusterAdmin;
@@ -36,6 +37,7 @@ import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -292,9 +294,9 @@ public final class RaftService implements AutoCloseable {
         return spaceIsTight.getAsBoolean();
     }
 
-    /** As {@link Elections#isCutOff}. */
-    public boolean isCutOff() {
-        return resources.elections != null && resources.elections.isCutOff();
+    /** As {@link Elections#contact}. */
+    public Contact contact() {
+        return Objects.requireNonNull(resources.elections).contact();
     }
 
     /**

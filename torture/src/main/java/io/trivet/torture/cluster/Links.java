@@ -35,6 +35,16 @@ public final class Links {
         return lose(between(from, to), 100);
     }
 
+    /** Drops what a node sends over the connections that it opens to the others. It still hears them, and answers them. */
+    public synchronized void mute(NodeProcess node) {
+        String own = from(namespaces.host(nodes.indexOf(node))) + " tcp dport " + Namespaces.RAFT_PORT;
+        for (int other = 0; other < nodes.size(); other++) {
+            if (!nodes.get(other).equals(node)) {
+                namespaces.filter(other, List.of(own));
+            }
+        }
+    }
+
     /** Drops every packet from and to a node. */
     public Loss isolate(NodeProcess node) {
         return lose(around(node), 100);

@@ -30,7 +30,7 @@ public final class Namespaces implements AutoCloseable {
     private static final Path INTERFACES = Path.of("/sys/class/net");
     private static final Duration COMMAND = Duration.ofSeconds(20);
     private static final AtomicInteger COUNTER = new AtomicInteger();
-    private static final int RAFT_PORT = 7001;
+    static final int RAFT_PORT = 7001;
     private static final int HTTP_PORT = 8001;
     private static final int OWN_HOST = 254;
     private static final int SUBNETS = 1 << 14;

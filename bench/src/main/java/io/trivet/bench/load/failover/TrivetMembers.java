@@ -51,6 +51,11 @@ public final class TrivetMembers implements FailingCluster {
         links().isolate(cluster.nodes().get(member));
     }
 
+    /** As {@link Links#mute}, until {@link #reconnect}. */
+    public void mute(int member) {
+        links().mute(cluster.nodes().get(member));
+    }
+
     @Override
     public void reconnect() {
         links().healAll();

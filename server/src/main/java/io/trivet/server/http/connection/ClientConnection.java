@@ -279,6 +279,13 @@ public final class ClientConnection {
         exchange.dispatch(SameThreadExecutor.INSTANCE, () -> reset(stream, Http2Frame.REFUSED_STREAM));
     }
 
+    /** The same for a request that has been handled, and the client is to make it at another node. */
+    void sendOn(HttpServerExchange exchange) {
+        sendAway();
+        streams.refuse(stream(exchange));
+        cutOff(exchange, exchange.getResponseChannel());
+    }
+
     /** Undertow hides on which stream a request has come. */
     private static int stream(HttpServerExchange exchange) {
         ServerConnection connection = exchange.getConnection();

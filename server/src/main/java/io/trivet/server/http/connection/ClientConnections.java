@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.StreamConnection;
@@ -32,6 +34,21 @@ public final class ClientConnections {
     /** How long nothing must have been asked on a connection that gives way to a new one. */
     private static final Duration MIN_IDLE = Duration.ofSeconds(1);
 
+    /**
+     * How long a node that is cut off keeps a new connection waiting, and up to twice as long. Meanwhile the client's calls go to
+     * its other nodes. {@code etcdctl} waits 2 s for a connection.
+     */
+    private static final Duration LEADERLESS_HOLD = Duration.ofMillis(400);
+
+    /** Which calls of gRPC this node serves. */
+    private enum Grpc {
+        /** It starts or stops, and keeps connections waiting. */
+        NONE,
+        /** Those that need no leader. Any other one sends its client to the next node. */
+        LEADERLESS,
+        ALL
+    }
+
     private final Scheduler scheduler;
     private final NodeConfig.Http http;
     private final @Nullable TlsConnections tls;
@@ -43,8 +60,7 @@ public final class ClientConnections {
 
     private final AtomicBoolean limitsResets = new AtomicBoolean();
 
-    /** Whether clients of gRPC may use this node. */
-    private volatile boolean servesGrpc;
+    private volatile Grpc grpc = Grpc.NONE;
 
     private boolean isLeaving;
     private volatile boolean isStopping;
@@ -90,7 +106,9 @@ public final class ClientConnections {
         makeRoom();
         WriteTimeout.on(scheduler, connection, http.idleTimeout()); // below TLS it sees what really goes out
         Consumer<StreamConnection> served = prepared -> {
-            client.prepare(() -> servesGrpc, begun -> Http2Requests.serve(begun, undertow, bufferBytes));
+            client.prepare(
+                    speaksHttp2(client, connection.getIoThread()),
+                    begun -> Http2Requests.serve(begun, undertow, bufferBytes));
             undertow.handleEvent(prepared);
         };
         if (tls == null) {
@@ -99,6 +117,19 @@ public final class ClientConnections {
             TlsClient outcome = new TlsClient(client, tls.isOptional(), served);
             tls.accept(connection, http.requestHeaderTimeout(), outcome, TlsClient.PROTOCOLS);
         }
+    }
+
+    /** Says whether a new connection may begin with HTTP/2. Nodes that are cut off together do not let a client in together. */
+    private BooleanSupplier speaksHttp2(ClientConnection client, XnioIoThread thread) {
+        AtomicBoolean hasWaited = new AtomicBoolean();
+        if (grpc == Grpc.LEADERLESS) {
+            long nanos = LEADERLESS_HOLD.toNanos();
+            IoThreads.after(thread, Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos, 2 * nanos)), () -> {
+                hasWaited.set(true);
+                client.beginHttp2();
+            });
+        }
+        return () -> grpc == Grpc.ALL || (grpc == Grpc.LEADERLESS && hasWaited.get());
     }
 
     /**
@@ -143,25 +174,27 @@ public final class ClientConnections {
                 client.bidFarewell();
             }
             return false;
+        } else if (isGrpc && grpc == Grpc.LEADERLESS) {
+            LeaderlessCall.mark(exchange, client);
         }
         return true;
     }
 
     /** Lets clients of gRPC use this node from now on. Those that have connected already were waiting for it. */
     public synchronized void serveGrpc() {
-        if (!servesGrpc && !isLeaving) {
-            servesGrpc = true;
+        if (grpc != Grpc.ALL && !isLeaving) {
+            grpc = Grpc.ALL;
             open.values().forEach(ClientConnection::beginHttp2);
         }
     }
 
     /**
-     * Has clients of gRPC use other nodes until {@link #serveGrpc}. They make no new calls here, and do not connect anew. Their calls that are
-     * under way go on, watches among them.
+     * Has clients of gRPC use other nodes until {@link #serveGrpc}. Their calls that are under way go on, watches among them. A
+     * client that connects anew is let in after a moment, for calls that need no leader: see {@link LeaderlessCall}.
      */
     public synchronized void sendGrpcAway() {
-        if (servesGrpc) {
-            servesGrpc = false;
+        if (grpc == Grpc.ALL) {
+            grpc = Grpc.LEADERLESS;
             open.values().forEach(ClientConnection::sendAway);
         }
     }
@@ -174,7 +207,7 @@ public final class ClientConnections {
     public boolean tellOfStop() {
         synchronized (this) {
             isLeaving = true;
-            servesGrpc = false; // or they would connect anew
+            grpc = Grpc.NONE; // or they would connect anew
         }
         boolean allKnow = true;
         for (ClientConnection client : open.values()) {

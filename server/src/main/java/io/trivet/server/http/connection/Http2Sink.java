@@ -150,8 +150,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
             if (frame.position() == 0 && frame.limit() == RESET_BYTES && frame.getInt(0) == RESET) {
                 int code = frame.getInt(Http2Frame.HEADER_BYTES);
                 if (code == Http2Frame.CANCEL || code == Http2Frame.STREAM_CLOSED) {
-                    boolean isAnswered = !streams.isAnswering(Http2Frame.at(frame, 0).stream());
-                    frame.putInt(Http2Frame.HEADER_BYTES, isAnswered ? Http2Frame.NO_ERROR : Http2Frame.INTERNAL_ERROR);
+                    frame.putInt(Http2Frame.HEADER_BYTES, streams.resetCode(Http2Frame.at(frame, 0).stream()));
                 }
             }
         }

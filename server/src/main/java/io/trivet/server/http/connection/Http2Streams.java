@@ -18,6 +18,9 @@ final class Http2Streams {
     /** Streams on which the server may still send. */
     private final Set<Integer> answers = new HashSet<>();
 
+    /** Those of them whose client is to hear that nothing was done for it. */
+    private final Set<Integer> refused = new HashSet<>();
+
     private final RecentResets resets;
 
     private int latest;
@@ -91,6 +94,7 @@ final class Http2Streams {
 
     /** Lets the client send nothing more on a stream; returns false if it has ended already. */
     synchronized boolean close(int stream) {
+        refused.remove(stream);
         boolean isReceived = requests.remove(stream);
         boolean isOpen = answers.remove(stream) || isReceived;
         if (isOpen) {
@@ -100,9 +104,19 @@ final class Http2Streams {
         return isOpen;
     }
 
-    /** Whether the server may still send on a stream. */
-    synchronized boolean isAnswering(int stream) {
-        return answers.contains(stream);
+    /** Says that a stream is about to be reset, and that nothing was done for it. */
+    synchronized void refuse(int stream) {
+        if (answers.contains(stream)) {
+            refused.add(stream);
+        }
+    }
+
+    /** The error code with which the server resets a stream. */
+    synchronized int resetCode(int stream) {
+        if (refused.contains(stream)) {
+            return Http2Frame.REFUSED_STREAM;
+        }
+        return answers.contains(stream) ? Http2Frame.INTERNAL_ERROR : Http2Frame.NO_ERROR;
     }
 
     /** As {@link RecentResets#count}. */

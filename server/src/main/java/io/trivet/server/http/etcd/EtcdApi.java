@@ -5,11 +5,14 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.connection.AnswerLimits;
+import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
+import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.Response;
 import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Level;
 import io.undertow.server.HttpServerExchange;
@@ -20,6 +23,7 @@ import io.undertow.util.HttpString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** etcd's API on one screen. */
@@ -80,7 +84,9 @@ public final class EtcdApi {
             GrpcStatus status = EtcdErrors.status(failure, credentials(exchange) != null);
             exchange.putAttachment(REFUSAL, EtcdErrors.httpStatus(status));
             if (isGrpc(path)) {
-                return EtcdErrors.grpc(status);
+                return status.equals(EtcdErrors.NO_LEADER) && LeaderlessCall.is(exchange)
+                        ? new Response(200, Map.of(), null, new Body.Pushed(LeaderlessCall::sendOn))
+                        : EtcdErrors.grpc(status);
             }
             EtcdErrors.holdInJson(exchange, status);
             return EtcdErrors.json(status);

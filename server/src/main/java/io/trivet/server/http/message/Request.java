@@ -3,6 +3,7 @@ package io.trivet.server.http.message;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.RequestThread;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.undertow.server.HttpServerExchange;
@@ -106,6 +107,11 @@ public final class Request {
     /** Whether the request has its connection to itself for as long as it lasts, as over HTTP/1. */
     public boolean ownsConnection() {
         return exchange.getConnection() instanceof HttpServerConnection;
+    }
+
+    /** Whether it is a {@link LeaderlessCall}. */
+    public boolean isLeaderless() {
+        return LeaderlessCall.is(exchange);
     }
 
     public byte[] body() {

@@ -9,9 +9,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.Cluster;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
-import io.trivet.statemachine.command.Member;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,12 +22,14 @@ public final class Elections implements AutoCloseable {
     private final Cluster cluster;
     private final Voter voter;
     private final EarlyElection election;
+    private final ContactCheck contact;
     private final TimerThread thread;
     private volatile boolean isClosed;
 
     private Elections(NodeConfig.Raft config, Cluster cluster, Voter voter) {
         this.cluster = cluster;
         this.voter = voter;
+        this.contact = new ContactCheck(cluster, voter);
         this.thread = cluster.scheduler().timer("trivet-election");
         LongSupplier nanoTime = cluster.scheduler()::nanoTime;
         this.election = new EarlyElection(
@@ -93,21 +93,9 @@ public final class Elections implements AutoCloseable {
         return election.grants(request, granted);
     }
 
-    /**
-     * Whether other voters may have a leader that this node does not hear: it knows none, and enough of their processes may run. Blocks for up to a
-     * second for each of them.
-     */
-    public boolean isCutOff() {
-        if (voter.leader() != null) {
-            return false;
-        }
-        String self = cluster.self();
-        Member own = cluster.members().current().member(self);
-        List<Address> others = cluster.members().otherVoters(self);
-        int all = others.size() + (own == null || own.observer() ? 0 : 1);
-        long running =
-                others.stream().filter(other -> !ProcessCheck.hasEnded(other)).count();
-        return running > all / 2;
+    /** As {@link ContactCheck#check}. */
+    public Contact contact() {
+        return contact.check();
     }
 
     @Override

@@ -1,6 +1,11 @@
 package io.trivet.server.http.etcd.rpc;
 
 import com.google.protobuf.Message;
+import io.trivet.etcd.AuthenticateRequest;
+import io.trivet.etcd.HealthCheckRequest;
+import io.trivet.etcd.MemberListRequest;
+import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.StatusRequest;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.message.Body;
@@ -89,8 +94,20 @@ public final class EtcdMethods {
         int maxBytes = signature.maxBytes();
         addGrpc(signature, maxBytes + GrpcMessages.HEADER_BYTES, request -> {
             Q message = GrpcMessages.decode(request.body(), prototype, request.header("grpc-encoding"), maxBytes);
+            if (request.isLeaderless() && needsLeader(message)) {
+                throw EtcdErrors.NO_LEADER.exception();
+            }
             return overGrpc.answer(request.withTimeout(GrpcTimeout.of(request)), message);
         });
+    }
+
+    /** The others are what a client asks that makes serializable reads. */
+    private static boolean needsLeader(Message message) {
+        return !((message instanceof RangeRequest range && range.getSerializable())
+                || message instanceof AuthenticateRequest
+                || message instanceof StatusRequest
+                || message instanceof MemberListRequest
+                || message instanceof HealthCheckRequest);
     }
 
     /** An answer over gRPC that is one message. */
@@ -134,6 +151,9 @@ public final class EtcdMethods {
                             exchange, request.body(), format, streams, stream -> call.apply(request, stream)));
         });
         addGrpc(signature, 0, request -> {
+            if (request.isLeaderless()) { // a watch would stay here, and hear nothing
+                throw EtcdErrors.NO_LEADER.exception();
+            }
             StreamFormat<Q> format =
                     new GrpcStreamFormat<>(prototype, request.header("grpc-encoding"), signature.maxBytes());
             return stream(

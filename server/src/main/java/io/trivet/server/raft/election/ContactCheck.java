@@ -1,0 +1,59 @@
+package io.trivet.server.raft.election;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.statemachine.command.Member;
+import java.util.List;
+
+/** Finds out this node's {@link Contact}. Used by one thread. */
+final class ContactCheck {
+    private final Cluster cluster;
+    private final Voter voter;
+
+    /** What this node had applied at the last check. */
+    private long applied = -1;
+
+    ContactCheck(Cluster cluster, Voter voter) {
+        this.cluster = cluster;
+        this.voter = voter;
+    }
+
+    /** Blocks for up to a second for each other voter. */
+    Contact check() {
+        PeerId leader = voter.leader();
+        if (leader == null) {
+            return mayHaveMajority() ? Contact.CUT_OFF : Contact.NO_MAJORITY;
+        }
+        long before = applied;
+        applied = cluster.raftStatus().appliedIndex();
+        return leader.equals(voter.self()) || follows(cluster.ask().join(), before, applied)
+                ? Contact.LEADER
+                : Contact.CUT_OFF;
+    }
+
+    /**
+     * To hear the leader is not enough: this node's own messages may be lost, or it may apply nothing, because its disk hangs or it
+     * waits for a snapshot.
+     *
+     * @param before what it had applied at the last check
+     */
+    static boolean follows(ClusterStatus status, long before, long applied) {
+        return status.members().stream()
+                .map(ClusterStatus.MemberView::status)
+                .anyMatch(member ->
+                        member.role() == Role.LEADER && (applied > before || applied >= member.appliedIndex()));
+    }
+
+    private boolean mayHaveMajority() {
+        String self = cluster.self();
+        Member own = cluster.members().current().member(self);
+        List<Address> others = cluster.members().otherVoters(self);
+        int all = others.size() + (own == null || own.observer() ? 0 : 1);
+        long running =
+                others.stream().filter(other -> !ProcessCheck.hasEnded(other)).count();
+        return running > all / 2;
+    }
+}
