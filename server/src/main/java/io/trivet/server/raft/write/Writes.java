@@ -59,6 +59,7 @@ public final class Writes {
     private final LocalProposer proposer;
     private final WriteForwarder forwards;
     private final ForwardMetrics metrics;
+    private final int maxInFlight;
     private final Semaphore inFlight;
     private final WritesWithoutLeader nextLeader;
     private final Duration patience;
@@ -92,6 +93,7 @@ public final class Writes {
         this.proposer = proposer;
         this.forwards = forwards;
         this.metrics = metrics;
+        this.maxInFlight = maxInFlight;
         this.inFlight = new Semaphore(maxInFlight);
         this.nextLeader = new WritesWithoutLeader(raftStatus::leader, this::isStopping, soon, maxInFlight);
         this.patience = patience;
@@ -289,22 +291,26 @@ public final class Writes {
         return admitted(writes.size(), deadline, () -> proposer.propose(writes, deadline, caller));
     }
 
-    /** Places are held until the writes have really ended, not just until their clients have given up. */
+    /**
+     * Places are held until the writes have really ended, not just until their clients have given up. A follower's batch
+     * may have more writes than there are places; it then takes all of them.
+     */
     private <T> CompletableFuture<T> admitted(int writes, Deadline deadline, Supplier<CompletableFuture<T>> begin) {
         if (stopping) {
             return failed(Reason.STOPPING, "this node is shutting down");
         }
-        if (!inFlight.tryAcquire(writes)) {
+        int places = Math.min(writes, maxInFlight);
+        if (!inFlight.tryAcquire(places)) {
             return failed(Reason.OVERLOADED, "too many writes are under way on this node");
         }
         CompletableFuture<T> begun;
         try {
             begun = begin.get();
         } catch (RuntimeException | Error e) {
-            inFlight.release(writes);
+            inFlight.release(places);
             throw e;
         }
-        CompletableFuture<T> ended = begun.whenComplete((outcome, failure) -> inFlight.release(writes));
+        CompletableFuture<T> ended = begun.whenComplete((outcome, failure) -> inFlight.release(places));
         return deadline.bound(
                 ended,
                 () -> new UnknownOutcomeException("the deadline passed before the write was known to be applied"));

@@ -57,6 +57,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,7 @@ class WritesTest {
     private static final byte[] KEY = {'k'};
     private static final Command OLD = new Command.Put(KEY, new byte[0], "", Condition.ALWAYS);
     private static final Command NEW = new Command.RaiseLevel(2);
+    private static final int MAX_IN_FLIGHT = 10;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     @TempDir
@@ -103,6 +105,10 @@ class WritesTest {
     private final TimerThread timer = SystemScheduler.INSTANCE.timer("test-writes");
     private String shortage = "";
     private boolean compactionFreesSpace = true;
+
+    /** The entries that are not applied yet; null while each is applied at once. */
+    private List<Task> held;
+
     private RaftStatus raftStatus;
     private Store store;
     private Writes writes;
@@ -117,7 +123,11 @@ class WritesTest {
                     case "getLeaderId":
                         return leads ? PeerIds.of(self) : knowsLeader ? PeerIds.of(other) : null;
                     case "apply":
-                        apply((Task) arguments[0]);
+                        if (held == null) {
+                            apply((Task) arguments[0]);
+                        } else {
+                            held.add((Task) arguments[0]);
+                        }
                         return null;
                     default:
                         return 0L;
@@ -166,7 +176,7 @@ class WritesTest {
                 proposer,
                 forwarder,
                 metrics,
-                10,
+                MAX_IN_FLIGHT,
                 timer::soon,
                 PATIENCE,
                 () -> writingNanos += writing);
@@ -392,6 +402,22 @@ class WritesTest {
 
         shortage = "";
         assertInstanceOf(Outcome.Written.class, propose(OLD).join());
+    }
+
+    /** The follower's limit may be higher than the leader's. */
+    @Test
+    void when_aForwardedBatchIsAboveTheLimit_then_itIsTakenWhileNothingElseIsInFlight() {
+        propose(OLD).join(); // raises the level
+        List<Write> batch = Collections.nCopies(MAX_IN_FLIGHT + 1, new Write(OLD));
+        held = new ArrayList<>();
+        CompletableFuture<List<Outcome>> taken = writes.proposeForwarded(batch, in20Seconds());
+        assertEquals(1, held.size(), taken::toString);
+        assertTrue(refusal().startsWith("OVERLOADED"));
+        apply(held.remove(0));
+        assertEquals(batch.size(), taken.join().size());
+
+        propose(OLD);
+        assertTrue(writes.proposeForwarded(batch, in20Seconds()).isCompletedExceptionally());
     }
 
     /** By which it is known for a day, whatever the leader's wall clock says. */
