@@ -76,7 +76,7 @@ public final class ClusterAdmin {
                 cluster.jraft(),
                 members,
                 cluster.leadership(),
-                member -> cluster.probe().answers(Members.addressed(member)),
+                member -> cluster.probe().statusOf(Members.addressed(member)),
                 propose,
                 thread);
         MemberChanges changes =

@@ -69,9 +69,9 @@ final class ClusterProbe {
                         answers.stream().map(CompletableFuture::join).toList()));
     }
 
-    /** Whether a member runs and can be reached; blocks for half a second at most. */
-    public boolean answers(Member member) {
-        return ask(member, Deadline.after(TIMEOUT, scheduler)).join().role() != Role.UNREACHABLE;
+    /** A member's status, or {@link MemberStatus#UNREACHABLE}; blocks for half a second at most. */
+    public MemberStatus statusOf(Member member) {
+        return ask(member, Deadline.after(TIMEOUT, scheduler)).join();
     }
 
     private CompletableFuture<MemberStatus> ask(Member member, Deadline deadline) {

@@ -6,6 +6,8 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.UnavailableException;
 import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.peer.UnknownOutcomeException;
@@ -20,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,20 +54,20 @@ public final class VoterReconciler implements Runnable {
     private final Node node;
     private final Supplier<Membership> desired;
     private final Leadership leadership;
-    private final Predicate<Member> reachable;
+    private final Function<Member, MemberStatus> status;
     private final BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose;
     private final Executor thread;
 
     private volatile @Nullable StableVoters stableVoters;
     private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
-    private boolean givesVote;
+    private @Nullable Member newVoter;
     private CompletableFuture<?> reminder = CompletableFuture.completedFuture(null);
     private long retryAt;
     private String lastWarning = "";
 
     /**
      * @param desired the members in the log or, while it has none, those that formed the cluster
-     * @param reachable whether a member runs and can be reached; may block for a second
+     * @param status asks a member for it; may block for a second
      * @param propose appends a command, on the leader
      * @param thread runs everything here, {@link #run} included
      */
@@ -74,14 +76,14 @@ public final class VoterReconciler implements Runnable {
             Node node,
             Supplier<Membership> desired,
             Leadership leadership,
-            Predicate<Member> reachable,
+            Function<Member, MemberStatus> status,
             BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose,
             Executor thread) {
         this.scheduler = scheduler;
         this.node = node;
         this.desired = desired;
         this.leadership = leadership;
-        this.reachable = reachable;
+        this.status = status;
         this.propose = propose;
         this.thread = thread;
         this.retryAt = scheduler.nanoTime();
@@ -175,11 +177,12 @@ public final class VoterReconciler implements Runnable {
     }
 
     /**
-     * Appends an entry that changes nothing while a new voter catches up. JRaft looks whether it has when it answers for
-     * entries, and misses the answer that comes before JRaft waits for it. In a quiet cluster no other would follow.
+     * Appends an entry that changes nothing if a new voter has the whole log and no vote yet. JRaft looks whether it has
+     * caught up when it answers for entries, and misses the answer that comes before JRaft waits for it. In a quiet
+     * cluster no other would follow. One that lacks entries will answer for those, and more would get the log cut under it.
      */
     private void remind() {
-        if (givesVote && reminder.isDone()) {
+        if (newVoter != null && reminder.isDone() && status.apply(newVoter).appliedIndex() >= node.getLastLogIndex()) {
             reminder = propose.apply(new Command.Compact(0), Deadline.after(PROPOSAL, scheduler));
         }
     }
@@ -258,7 +261,7 @@ public final class VoterReconciler implements Runnable {
     }
 
     private void ended(@Nullable Void done, @Nullable Throwable failure) {
-        givesVote = false;
+        newVoter = null;
         if (failure != null) {
             retryAt = scheduler.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
         }
@@ -293,7 +296,7 @@ public final class VoterReconciler implements Runnable {
         for (Member member : members.members()) {
             if (!member.instance().isEmpty()
                     && !(member.observer() ? observers : voters).contains(Members.peerId(member))
-                    && (member.observer() || reachable.test(member))) {
+                    && (member.observer() || status.apply(member).role() != Role.UNREACHABLE)) {
                 return member.observer() ? addObserver(member) : addVoter(member);
             }
         }
@@ -326,7 +329,7 @@ public final class VoterReconciler implements Runnable {
 
     private CompletableFuture<Void> addVoter(Member member) {
         stableVoters = null;
-        givesVote = true;
+        newVoter = member;
         // While the log is short, JRaft's margin is all of it. The vote of a member without any data would count at
         // once: a leader that
         // was alone could commit nothing until the other has received everything.

@@ -14,6 +14,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
@@ -43,6 +45,7 @@ class VoterReconcilerTest {
     private Membership desired = membership("n1", "n2");
     private final NodeOptions options = new NodeOptions();
     private long lastIndex = 5_000;
+    private long appliedThere = lastIndex;
     private boolean reachable = true;
     private boolean leads = true;
 
@@ -74,7 +77,9 @@ class VoterReconcilerTest {
             jraft,
             () -> desired,
             leadership,
-            member -> reachable,
+            member -> reachable
+                    ? new MemberStatus(Role.LEARNER, 1, "n1", appliedThere, appliedThere, 0, "test", 1, 1, "")
+                    : MemberStatus.UNREACHABLE,
             (command, deadline) -> {
                 proposed.add(command);
                 return new CompletableFuture<>();
@@ -106,6 +111,19 @@ class VoterReconcilerTest {
         voting = List.of(PEER1, PEER2, PEER3);
         reconciler.run();
         assertEquals(1, proposed.size());
+    }
+
+    /** Entries bring the next snapshot, which cuts off the log that it needs. */
+    @Test
+    void when_newVoterLacksEntries_then_nothingIsAppendedUntilItHasThem() {
+        desired = membership("n1", "n2", "n3");
+        appliedThere = lastIndex - 1;
+        reconciler.run();
+        reconciler.run();
+        assertEquals(List.of(), proposed);
+        appliedThere = lastIndex;
+        reconciler.run();
+        assertEquals(List.of(new Command.Compact(0)), proposed);
     }
 
     /** Or its vote counts before it has any data, and a leader that was alone can commit nothing. */

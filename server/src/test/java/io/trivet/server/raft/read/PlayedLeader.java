@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.VoterReconciler;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.lang.reflect.Proxy;
@@ -32,7 +33,7 @@ final class PlayedLeader {
             jraft,
             () -> members,
             leadership,
-            member -> false,
+            member -> MemberStatus.UNREACHABLE,
             (command, deadline) -> CompletableFuture.failedFuture(new AssertionError(command)),
             Runnable::run);
 
