@@ -45,7 +45,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Opens a node's folder to run the node, and creates it if it does not exist.
+     * Opens a node's folder to run the node, and creates it if it does not exist. On a full disk it deletes the {@link
+     * DownloadFolder}.
      *
      * @throws DataFolderException when it is in use, belongs to another node or cluster, was written by a newer
      *     version, has lost its log, was left by an interrupted restore, or belongs to a member that was removed
@@ -57,6 +58,7 @@ public final class DataFolder implements AutoCloseable {
             }
             folder.checkState();
             folder.checkOrigin(config);
+            DownloadFolder.deleteIfDiskIsFull(folder.raft().resolve("snapshot"));
             folder.checkLogIsThere();
             folder.closeToOthers();
         });

@@ -204,7 +204,7 @@ public final class RaftService implements AutoCloseable {
                     leadership,
                     store,
                     version,
-                    space::shortage,
+                    storage::shortage,
                     storage::loading);
             RaftStatus raftStatus = cluster.raftStatus();
             AppliedIndex appliedIndex = new AppliedIndex(jraft);

@@ -166,6 +166,16 @@ public record CheckpointManifest(
         }
     }
 
+    /**
+     * Reads the bytes of a file {@value #FILE_NAME}. Any thread.
+     *
+     * @param folder the one that they belong in, for the message of a failure
+     * @throws StoreException when they are damaged, or of a newer format
+     */
+    public static CheckpointManifest decode(byte[] bytes, Path folder) {
+        return ManifestText.parse(new String(bytes, StandardCharsets.UTF_8), folder);
+    }
+
     /** The bytes of the file {@value #FILE_NAME}. */
     byte[] encode() {
         return ManifestText.format(this).getBytes(StandardCharsets.UTF_8);

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether every member that answers, observers apart, has space for more data. The leader asks before data enters the log: what is in the log, all
- * replicas apply. Thread-safe; nothing blocks.
+ * Whether every member that answers has space for more data. The leader asks before data enters the log: what is in the
+ * log, all replicas apply. Observers do not count, nor do members that wait for space for a snapshot. Thread-safe;
+ * nothing blocks.
  */
 public final class ClusterSpace implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSpace.class);
@@ -65,7 +66,8 @@ public final class ClusterSpace implements Runnable {
     private void update(ClusterStatus cluster) {
         String found = cluster.members().stream()
                 .filter(view -> !view.member().id().equals(self) && !view.observer())
-                .filter(view -> !view.status().shortage().isEmpty())
+                .filter(view ->
+                        !view.status().shortage().isEmpty() && !view.status().waitsForSpace())
                 .map(view -> told(view.member().id(), view.status().shortage()))
                 .findFirst()
                 .orElse("");

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that this node was removed from the cluster. The others no longer send anything to a removed member, so it
  * may never find its removal in its own log. When this node has known no leader for a while, it asks the others, and
- * logs which of them do not answer. Runs on the timer.
+ * logs which of them do not answer. It also asks while it waits for space for a snapshot: a leader that is giving it a
+ * vote changes no other voter until it has caught up or ended. Runs on the timer.
  */
 public final class RemovalMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalMonitor.class);
@@ -53,6 +54,9 @@ public final class RemovalMonitor implements Runnable {
         } else if (cluster.raftStatus().leader() != null) {
             withoutLeader = 0;
             log = new RepeatFilter();
+            if (cluster.status().get().waitsForSpace()) {
+                askOthers();
+            }
         } else if (++withoutLeader >= MAX_RUNS_WITHOUT_LEADER) {
             logTroubles();
             askOthers();

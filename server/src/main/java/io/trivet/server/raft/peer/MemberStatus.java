@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param level the {@link Level} that its build understands
  * @param clusterLevel the cluster's, as its store has it
  * @param shortage why it has no disk space for more data; empty when it has
- * @param loading how much of its data has arrived, while the leader sends it
+ * @param loading how much of its data has arrived, while the leader sends it or it waits for space
  */
 public record MemberStatus(
         Role role,
@@ -55,6 +55,14 @@ public record MemberStatus(
                 clusterLevel,
                 shortage,
                 Loading.NONE);
+    }
+
+    /**
+     * Whether it needs a snapshot and lacks space. It takes no entries meanwhile, so writes do not fill its disk, and
+     * nobody waits for it.
+     */
+    public boolean waitsForSpace() {
+        return loading.totalBytes() > 0 && !shortage.isEmpty();
     }
 
     /** The same of a member that never votes, which it may not know yet. */

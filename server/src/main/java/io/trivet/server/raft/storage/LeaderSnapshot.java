@@ -9,8 +9,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +21,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
-import java.util.function.LongConsumer;
 
 /**
  * The snapshot that the leader offers, which is read part by part. After the leader has closed it, it
@@ -35,6 +36,12 @@ final class LeaderSnapshot {
      * this node would take the leader for dead.
      */
     private static final long LONGEST_TRANSFER = Duration.ofMillis(500).toNanos();
+
+    /** Learns the length of each part that is written, and may end the copy with an exception. */
+    @FunctionalInterface
+    interface Progress {
+        void arrived(long bytes) throws IOException;
+    }
 
     private final Scheduler scheduler;
     private final RaftClientService members;
@@ -60,24 +67,33 @@ final class LeaderSnapshot {
         return LocalSnapshotPbMeta.parseFrom(whole.getData()).getMeta();
     }
 
+    /** The bytes of the checkpoint's manifest. */
+    byte[] manifest() throws RemotingException, InterruptedException {
+        ByteString bytes = ByteString.EMPTY;
+        for (boolean ended = false; !ended; ) {
+            GetFileResponse part = next(CheckpointManifest.FILE_NAME, bytes.size());
+            bytes = bytes.concat(part.getData());
+            ended = part.getEof();
+        }
+        return bytes.toByteArray();
+    }
+
     /**
      * Appends to a file what it lacks of one of the snapshot's files.
      *
      * @param name in the checkpoint's folder
-     * @param arrived receives the length of each part
      * @throws RemotingException when the leader does not send the rest
      * @throws IOException when the file cannot be written
      */
-    void append(String name, Path file, LongConsumer arrived)
-            throws IOException, RemotingException, InterruptedException {
+    void append(String name, Path file, Progress progress) throws IOException, RemotingException, InterruptedException {
         try (FileChannel out = Disk.createFile(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             boolean ended = false;
             while (!ended) {
-                GetFileResponse part = next(Snapshots.FOLDER + "/" + name, out.size());
+                GetFileResponse part = next(name, out.size());
                 for (ByteBuffer bytes = part.getData().asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
                     out.write(bytes);
                 }
-                arrived.accept(part.getData().size());
+                progress.arrived(part.getData().size());
                 ended = part.getEof();
             }
             out.force(true);
@@ -86,7 +102,7 @@ final class LeaderSnapshot {
 
     private GetFileResponse next(String name, long offset) throws RemotingException, InterruptedException {
         long begun = scheduler.nanoTime();
-        GetFileResponse part = read(name, offset, partBytes);
+        GetFileResponse part = read(Snapshots.FOLDER + "/" + name, offset, partBytes);
         long took = scheduler.nanoTime() - begun;
         latency = Math.min(latency, took);
         if (took - latency > LONGEST_TRANSFER) {

@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import com.alipay.sofa.jraft.error.RemotingException;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
@@ -11,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -32,18 +35,22 @@ final class PartialSnapshot {
 
     private final Scheduler scheduler;
     private final Path folder;
+    private final DownloadGate gate;
     private volatile Loading loading = Loading.NONE;
+    private int missingFiles;
     private long loggedAt; // 0 until something has arrived
 
     /** @param folder on the file system of the snapshots; need not exist */
-    PartialSnapshot(Scheduler scheduler, Path folder) {
+    PartialSnapshot(Scheduler scheduler, Path folder, DownloadGate gate) {
         this.scheduler = scheduler;
         this.folder = folder;
+        this.gate = gate;
     }
 
-    /** How much has arrived of the snapshot that is being received. */
+    /** How much has arrived of the snapshot that is being received, or that waits for space. */
     Loading loading() {
-        return loading;
+        Loading now = loading;
+        return now.equals(Loading.NONE) ? gate.refusal().loading() : now;
     }
 
     /** Nothing is being received now. */
@@ -52,22 +59,51 @@ final class PartialSnapshot {
     }
 
     /**
-     * Receives what is missing of a snapshot, and deletes what belongs to others.
+     * Receives what is missing of a snapshot, and deletes what belongs to others. Writes no byte unless the rest fits.
      *
+     * @param own has files that need not be sent
+     * @throws NoSpaceException when the rest does not fit on the disk
      * @throws RemotingException when the leader does not send the rest
      */
-    CheckpointManifest receive(LeaderSnapshot leader) throws IOException, RemotingException, InterruptedException {
-        Disk.makeFolders(folder);
-        Path manifestFile = folder.resolve(CheckpointManifest.FILE_NAME);
-        Files.deleteIfExists(unfinished(manifestFile));
-        leader.append(CheckpointManifest.FILE_NAME, unfinished(manifestFile), bytes -> {});
-        Disk.rename(unfinished(manifestFile), manifestFile);
-        CheckpointManifest manifest = CheckpointManifest.read(folder);
-        loading = new Loading(retain(manifest), manifest.partBytes());
-        for (Part part : manifest.parts()) {
-            receive(part, leader);
+    CheckpointManifest receive(LeaderSnapshot leader, OwnSnapshot own)
+            throws IOException, RemotingException, InterruptedException {
+        byte[] manifestBytes = leader.manifest();
+        CheckpointManifest manifest = CheckpointManifest.decode(manifestBytes, folder);
+        loading = new Loading(0, manifest.partBytes());
+        missingFiles = manifest.parts().size();
+        try {
+            Disk.makeFolders(folder);
+            loading = loading.plus(retain(manifest));
+            List<Part> missing = missing(manifest, own);
+            missingFiles = missing.size();
+            gate.requireSpace(loading, missingFiles);
+            Disk.replace(folder.resolve(CheckpointManifest.FILE_NAME), manifestBytes);
+            for (Part part : missing) {
+                receive(part, leader);
+                missingFiles--;
+            }
+        } catch (IOException e) {
+            gate.requireSpace(loading, missingFiles); // another program may have filled the disk since the last part
+            throw e;
         }
         return manifest;
+    }
+
+    /** Takes the files that this node's own snapshot has, and returns those that the leader has to send. */
+    private List<Part> missing(CheckpointManifest manifest, OwnSnapshot own) throws IOException {
+        List<Part> missing = new ArrayList<>();
+        for (Part part : manifest.parts()) {
+            Path file = file(part);
+            if (Files.exists(file)) {
+                continue;
+            }
+            if (!Files.exists(unfinished(file)) && own.link(part, file)) {
+                loading = loading.plus(part.bytes());
+            } else {
+                missing.add(part);
+            }
+        }
+        return missing;
     }
 
     /** Deletes all files that a snapshot does not have, and returns the size of the others. */
@@ -91,22 +127,20 @@ final class PartialSnapshot {
      */
     private void receive(Part part, LeaderSnapshot leader) throws IOException, RemotingException, InterruptedException {
         Path file = file(part);
-        if (Files.exists(file)) {
-            return;
-        }
         Path begun = unfinished(file);
         boolean continued = Files.exists(begun);
         leader.append(part.name(), begun, this::arrived);
         if (continued && !part.isContentOf(begun)) {
-            arrived(-Files.size(begun));
+            loading = loading.plus(-Files.size(begun));
             Files.delete(begun);
             leader.append(part.name(), begun, this::arrived);
         }
         Disk.rename(begun, file);
     }
 
-    private void arrived(long bytes) {
+    private void arrived(long bytes) throws NoSpaceException {
         loading = loading.plus(bytes);
+        gate.requireSpace(loading, missingFiles);
         long now = scheduler.nanoTime();
         if (loggedAt == 0) {
             loggedAt = now;

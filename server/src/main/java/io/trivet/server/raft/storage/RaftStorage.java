@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.core.CommitIndex;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.DownloadFolder;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.transport.PeerConnections;
@@ -26,6 +27,7 @@ public final class RaftStorage implements AutoCloseable {
     private final WriteMetrics metrics;
     private final Snapshots snapshots;
     private final StorageSpace space;
+    private final DownloadGate gate;
     private final PartialSnapshot partial;
     private final JRaftParts parts;
 
@@ -43,7 +45,8 @@ public final class RaftStorage implements AutoCloseable {
         this.metrics = metrics;
         this.snapshots = snapshots;
         this.space = space;
-        this.partial = new PartialSnapshot(scheduler, folder.resolve("snapshot").resolve("received"));
+        this.gate = new DownloadGate(space::downloadShortage, store::appliedIndex);
+        this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(folder.resolve("snapshot")), gate);
         this.parts = new JRaftParts(
                 scheduler, connections, metrics, partial, snapshots::lastIndex, space.reclaimer(), this::isNew);
     }
@@ -141,9 +144,15 @@ public final class RaftStorage implements AutoCloseable {
         return snapshots;
     }
 
-    /** How much of the leader's snapshot has arrived, while this node receives one. */
+    /** How much of the leader's snapshot has arrived, while this node receives one or waits for space for it. */
     public Loading loading() {
         return partial.loading();
+    }
+
+    /** Why this node has no space for the leader's snapshot, or for more data; empty when it has. */
+    public String shortage() {
+        String download = gate.refusal().shortage();
+        return download.isEmpty() ? space.shortage() : download;
     }
 
     public StorageSpace space() {

@@ -6,11 +6,15 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to copy the leader's snapshot, on a thread of its own. It ends with the first part that the leader does not send.
- * The leader then offers its snapshot again, and the next attempt continues with the same {@link PartialSnapshot}.
+ * One attempt to copy the leader's snapshot, on a thread of its own. It ends with the first part that the leader does not send,
+ * or as soon as the rest does not fit on the disk. The leader then offers its snapshot again, which may be a newer and
+ * smaller one, and the next attempt continues with the same {@link PartialSnapshot}.
  *
  * <p>JRaft's own copier begins again each time. It also seems to have ended while it still writes, and then the next one works
  * in the same folder.
@@ -27,6 +32,10 @@ import org.slf4j.LoggerFactory;
 final class SnapshotDownload extends SnapshotCopier {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
 
+    /** An attempt that finds no space takes this long. The leader begins the next one with its next heartbeat. */
+    private static final Duration SHORTEST_WITHOUT_SPACE = Duration.ofSeconds(1);
+
+    private final Scheduler scheduler;
     private final LeaderSnapshot leader;
     private final PartialSnapshot partial;
     private final SnapshotFolders folders;
@@ -34,7 +43,8 @@ final class SnapshotDownload extends SnapshotCopier {
     private volatile boolean ended;
     private volatile @Nullable SnapshotReader reader;
 
-    SnapshotDownload(LeaderSnapshot leader, PartialSnapshot partial, SnapshotFolders folders) {
+    SnapshotDownload(Scheduler scheduler, LeaderSnapshot leader, PartialSnapshot partial, SnapshotFolders folders) {
+        this.scheduler = scheduler;
         this.leader = leader;
         this.partial = partial;
         this.folders = folders;
@@ -42,7 +52,9 @@ final class SnapshotDownload extends SnapshotCopier {
 
     @Override
     public void start() {
-        Threads.named("trivet-snapshot-copy").newThread(this::run).start();
+        CompletableFuture<Void> mayRetry = new CompletableFuture<>();
+        scheduler.at(scheduler.nanoTime() + SHORTEST_WITHOUT_SPACE.toNanos(), () -> mayRetry.complete(null));
+        Threads.named("trivet-snapshot-copy").newThread(() -> run(mayRetry)).start();
     }
 
     /**
@@ -75,11 +87,14 @@ final class SnapshotDownload extends SnapshotCopier {
     @Override
     public void close() {}
 
-    private void run() {
+    private void run(CompletableFuture<Void> mayRetry) {
         try {
             receive();
         } catch (RemotingException | InterruptedException e) {
             setError(RaftError.ECANCELED, "the copy was interrupted: %s", e.getMessage());
+        } catch (NoSpaceException e) {
+            setError(RaftError.EBUSY, "%s", e.getMessage());
+            mayRetry.join();
         } catch (IOException e) {
             endNode();
             LOG.error("cannot write the snapshot that the leader sends: {}", Disk.reason(e));
@@ -100,7 +115,7 @@ final class SnapshotDownload extends SnapshotCopier {
 
     private void receive() throws IOException, RemotingException, InterruptedException {
         SnapshotMeta meta = leader.meta();
-        CheckpointManifest manifest = partial.receive(leader);
+        CheckpointManifest manifest = partial.receive(leader, folders.own());
         SnapshotWriter writer = folders.create(true);
         if (writer == null) {
             throw new IOException("its folder cannot be made");

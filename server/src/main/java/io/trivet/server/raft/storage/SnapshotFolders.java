@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,10 +62,17 @@ final class SnapshotFolders extends LocalSnapshotStorage {
         return reader == null ? null : new OfferedSnapshot(reader, closer);
     }
 
+    /** The last snapshot. It stays during a download, because JRaft saves none meanwhile. */
+    OwnSnapshot own() throws IOException {
+        try (SnapshotReader last = super.open()) {
+            return last == null ? OwnSnapshot.NONE : OwnSnapshot.in(Path.of(last.getPath(), Snapshots.FOLDER));
+        }
+    }
+
     @Override
     public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
         LeaderSnapshot leader = new LeaderSnapshot(scheduler, uri, options.getRaftClientService());
-        SnapshotDownload download = new SnapshotDownload(leader, partial, this);
+        SnapshotDownload download = new SnapshotDownload(scheduler, leader, partial, this);
         download.start();
         return download;
     }

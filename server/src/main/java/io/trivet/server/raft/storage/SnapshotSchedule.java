@@ -85,7 +85,7 @@ public final class SnapshotSchedule implements Runnable {
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
         // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
         boolean wanted = (due && entries > 0) || space.needsSnapshot(logBytesAfter.applyAsLong(0));
-        if (!wanted || postponed || running || now - retryAt < 0) {
+        if (!wanted || postponed || running || now - retryAt < 0 || !space.canMakeFiles()) {
             return;
         }
         running = true;
@@ -93,11 +93,12 @@ public final class SnapshotSchedule implements Runnable {
         snapshots.flushAndThen(() -> node.snapshot(this::ended));
     }
 
-    /** Called on the leader: checks whether a member that answers has not yet reached the last snapshot. */
+    /** Called on the leader: checks whether a member that answers, and has space, has not yet reached the last snapshot. */
     public void update(ClusterStatus cluster) {
         catchingUp = cluster.members().stream()
                 .map(MemberView::status)
-                .anyMatch(status -> status.role() != Role.UNREACHABLE && status.appliedIndex() < snapshots.lastIndex());
+                .filter(status -> status.role() != Role.UNREACHABLE && !status.waitsForSpace())
+                .anyMatch(status -> status.appliedIndex() < snapshots.lastIndex());
     }
 
     /** Called when this node does not lead. */

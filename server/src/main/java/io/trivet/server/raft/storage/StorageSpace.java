@@ -3,6 +3,8 @@ package io.trivet.server.raft.storage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.folder.Inodes;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.io.File;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Whether this node has space for more data. Some of the disk has to stay free, because it takes space to free space:
  * deleted records stay until their revisions are compacted, new files are written before the old ones are deleted, and
- * the last snapshot keeps these until there is a newer one. Thread-safe.
+ * the last snapshot keeps these until there is a newer one. Space is bytes and inodes. Thread-safe.
  */
 public final class StorageSpace implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageSpace.class);
@@ -54,6 +56,7 @@ public final class StorageSpace implements AutoCloseable {
     private final Path snapshots;
     private final LongSupplier diskBytes;
     private final LongSupplier freeBytes;
+    private final InodeMonitor inodes;
     private final TimerThread timer;
     private final TimerThread reclaimer;
     private volatile String shortage = "";
@@ -69,7 +72,13 @@ public final class StorageSpace implements AutoCloseable {
     static StorageSpace of(Scheduler scheduler, Limits limits, Store store, Path raft) {
         File disk = raft.toFile();
         return new StorageSpace(
-                scheduler, limits, store, raft.resolve("snapshot"), disk::getTotalSpace, disk::getUsableSpace);
+                scheduler,
+                limits,
+                store,
+                raft.resolve("snapshot"),
+                disk::getTotalSpace,
+                disk::getUsableSpace,
+                () -> Inodes.of(raft));
     }
 
     /**
@@ -77,6 +86,7 @@ public final class StorageSpace implements AutoCloseable {
      *
      * @param diskBytes how large the disk is
      * @param freeBytes how much of it this node may still use
+     * @param inodes counts those of the disk
      */
     StorageSpace(
             Scheduler scheduler,
@@ -84,12 +94,14 @@ public final class StorageSpace implements AutoCloseable {
             Store store,
             Path snapshots,
             LongSupplier diskBytes,
-            LongSupplier freeBytes) {
+            LongSupplier freeBytes,
+            InodeMonitor.Counter inodes) {
         this.limits = limits;
         this.store = store;
         this.snapshots = snapshots;
         this.diskBytes = diskBytes;
         this.freeBytes = freeBytes;
+        this.inodes = new InodeMonitor(scheduler, inodes);
         this.timer = scheduler.timer("trivet-space");
         this.reclaimer = scheduler.timer("trivet-reclaim");
     }
@@ -133,21 +145,27 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Looks at the disk and the store. One thread at a time. Returns how long until that is due again. */
     Duration look() {
+        Inodes files = inodes.refresh();
         long free = freeBytes();
         long taken = store.figures().tableBytes();
         long kept = reserveBeside(taken);
         long most = limits.maxStoreBytes();
         boolean wasShort = !shortage.isEmpty();
         long needed = wasShort ? kept + kept / MARGIN : kept;
+        long neededInodes = files.reserve() + (wasShort ? files.reserve() / MARGIN : 0);
         String found = "";
         if (free < needed) {
             found = "its disk has " + mebibytes(free) + " left, and " + mebibytes(needed)
                     + " must stay free (limits.min_free_disk); delete keys or other files, or make the disk larger";
+        } else if (files.free() < neededInodes) {
+            found = "its disk has " + files.free() + " inodes left, and " + neededInodes
+                    + " must stay free; delete other files";
         } else if (taken > most - (wasShort ? most / MARGIN : 0)) {
             found = "its store takes " + mebibytes(taken) + " of " + mebibytes(most)
                     + " (limits.max_store); delete keys, or raise the limit";
         }
-        store.limitCompactions(free - kept / 8); // the rest is for the log, and for what is in memory
+        // The rest is for the log, and for what is in memory.
+        store.limitCompactions(canMakeFiles() ? free - kept / 8 : 0);
         tight = !found.isEmpty() || free < kept + kept / 4 || taken > most - most / MARGIN;
         reserve = kept;
         shortage = found;
@@ -160,13 +178,42 @@ public final class StorageSpace implements AutoCloseable {
         return isAmple ? LONG_INTERVAL : INTERVAL;
     }
 
+    /**
+     * Why the rest of a leader's snapshot does not fit, and what to do about it; empty when it fits. It has to leave so
+     * much free that it causes no {@link #shortage}, and that the node can load it.
+     *
+     * @param bytes how many are missing
+     * @param files how many are missing
+     */
+    String downloadShortage(long bytes, int files) {
+        long free = freeBytes();
+        long kept = Math.max(reserveBeside(store.figures().tableBytes()), DownloadFolder.START_BYTES);
+        long needed = kept + kept / MARGIN;
+        Inodes counted = inodes.last();
+        if (free - bytes < needed) {
+            return "the leader's snapshot needs " + mebibytes(bytes + (1 << 20) - 1) + " more, but its disk has "
+                    + mebibytes(free)
+                    + " left, and " + mebibytes(needed)
+                    + " must stay free (limits.min_free_disk); delete other files, or make the disk larger";
+        } else if (counted.free() - files < counted.reserve()) {
+            return "the leader's snapshot needs " + files + " more inodes, but its disk has " + counted.free()
+                    + " left, and " + counted.reserve() + " must stay free; delete other files";
+        }
+        return "";
+    }
+
+    /** Whether there are inodes for a flush, a compaction or a snapshot. Without them the attempt would end the node. */
+    boolean canMakeFiles() {
+        return !inodes.last().areExhausted();
+    }
+
     private static String mebibytes(long bytes) {
         return (bytes >> 20) + " MiB";
     }
 
     /** Whether what is in memory fits on the disk. If it did not, the attempt would end the node. */
     private boolean canFlush(StoreFigures figures) {
-        return freeBytes() > figures.memoryTableBytes() + FLUSH_OVERHEAD;
+        return canMakeFiles() && freeBytes() > figures.memoryTableBytes() + FLUSH_OVERHEAD;
     }
 
     /** During a shortage, has the store give back the space of deleted rows. One thread at a time, which it may block for long. */
@@ -179,7 +226,7 @@ public final class StorageSpace implements AutoCloseable {
             flushed = changes;
         }
         // The next step would need space that the last one gives back only with the next snapshot.
-        if (!shortage.isEmpty() && supersededBytes() <= reserve / MARGIN) {
+        if (!shortage.isEmpty() && canMakeFiles() && supersededBytes() <= reserve / MARGIN) {
             store.reclaim();
         }
     }
@@ -194,10 +241,11 @@ public final class StorageSpace implements AutoCloseable {
         return tight && logBytes + supersededBytes() > reserve / MARGIN && canFlush(store.figures());
     }
 
-    /** Snapshots share files with the store, by hard links, until the store has replaced them. */
+    /** Snapshots share files with the store, by hard links, until the store has replaced them. A download is no such file. */
     private long supersededBytes() {
+        Path download = DownloadFolder.in(snapshots);
         try (Stream<Path> files = Files.walk(snapshots)) {
-            return files.filter(Files::isRegularFile)
+            return files.filter(file -> !file.startsWith(download) && Files.isRegularFile(file))
                     .mapToLong(StorageSpace::bytesOfOnlyLink)
                     .sum();
         } catch (IOException | UncheckedIOException e) {

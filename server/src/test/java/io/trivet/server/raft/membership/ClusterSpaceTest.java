@@ -8,6 +8,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import java.util.List;
@@ -33,6 +34,14 @@ class ClusterSpaceTest {
         own = "";
         other = MemberStatus.UNREACHABLE;
         assertEquals("", shortage(), "who does not answer has no say");
+    }
+
+    /** It takes no entries, like one that is down. */
+    @Test
+    void when_aMemberHasNoSpaceForASnapshot_then_writesGoOn() {
+        leadership.started(1);
+        other = new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, "too large", new Loading(0, 100));
+        assertEquals("", shortage());
     }
 
     /** It may not have applied what was sent before, and a repeat of that is not to be refused. */

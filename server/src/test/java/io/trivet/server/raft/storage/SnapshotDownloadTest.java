@@ -31,6 +31,7 @@ import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.Disk;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.statemachine.storage.TableFiles;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +64,11 @@ class SnapshotDownloadTest {
     private long sent;
     private CountDownLatch sending = new CountDownLatch(0);
     private Loading loading = Loading.NONE;
+    private long freeBytes = UNLIMITED;
+    private Runnable whileSending = () -> {};
+    private long appliedIndex;
+    private final DownloadGate gate =
+            new DownloadGate((bytes, files) -> bytes > freeBytes ? "full" : "", () -> appliedIndex);
     private PartialSnapshot partial;
     private SnapshotFolders follower;
 
@@ -98,6 +104,97 @@ class SnapshotDownloadTest {
             requireSame(newer, copy(newer));
             long size = CheckpointManifest.read(checkpoint(newer)).partBytes();
             assertTrue(sent < size + (1 << 20), () -> sent + " bytes were sent of " + size);
+        }
+    }
+
+    @Test
+    void when_aLoadedSnapshotIsFollowedByAnother_then_onlyTheNewFilesAreSent_andNeedSpace() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(6);
+            SnapshotReader first = leader.save();
+            requireSame(first, copy(first));
+            leader.write(1);
+            SnapshotReader newer = leader.save();
+            sent = 0;
+            freeBytes = 2 << 20;
+            requireSame(newer, copy(newer));
+            assertTrue(sent < 2 << 20, () -> sent + " bytes were sent");
+            assertEquals(loading.totalBytes(), loading.loadedBytes());
+        }
+    }
+
+    @Test
+    void when_theOwnSnapshotIsDamaged_then_itsFilesAreSent() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(2);
+            for (Path file : Disk.list(checkpoint(copy(leader.save()).getReader()))) {
+                if (TableFiles.isOne(file)) {
+                    Files.write(file, new byte[(int) Files.size(file)]);
+                }
+            }
+            leader.write(1);
+            SnapshotReader newer = leader.save();
+            requireSame(newer, copy(newer));
+        }
+    }
+
+    @Test
+    void when_theSnapshotDoesNotFit_then_nothingIsWrittenUntilItDoes() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(2);
+            SnapshotReader snapshot = leader.save();
+            long size = CheckpointManifest.read(checkpoint(snapshot)).partBytes();
+            freeBytes = size - 1;
+            assertEquals(RaftError.EBUSY, copy(snapshot).getRaftError());
+            assertEquals(List.of(), Disk.list(received()));
+            assertEquals("full", gate.refusal().shortage());
+            assertEquals(new Loading(0, size), partial.loading());
+            freeBytes = size;
+            requireSame(snapshot, copy(snapshot));
+            assertEquals("", gate.refusal().shortage());
+            assertEquals(Loading.NONE, partial.loading());
+        }
+    }
+
+    @Test
+    void when_othersTakeTheSpaceMeanwhile_then_theCopyStops_andGoesOnLater() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(6);
+            SnapshotReader snapshot = leader.save();
+            long size = CheckpointManifest.read(checkpoint(snapshot)).partBytes();
+            whileSending = () -> freeBytes = sent > 1 << 20 ? 0 : UNLIMITED;
+            assertEquals(RaftError.EBUSY, copy(snapshot).getRaftError());
+            assertTrue(sent < size - (1 << 20), () -> sent + " bytes were sent of " + size);
+            whileSending = () -> freeBytes = UNLIMITED;
+            requireSame(snapshot, copy(snapshot));
+            assertEquals(size, sent);
+        }
+    }
+
+    /** JRaft ends the node for EIO. */
+    @Test
+    void when_aWriteFails_then_theNodeEndsUnlessTheDiskIsFull() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(1);
+            SnapshotReader snapshot = leader.save();
+            Files.createFile(received());
+            freeBytes = 0;
+            assertEquals(RaftError.EBUSY, copy(snapshot).getRaftError());
+            freeBytes = UNLIMITED;
+            assertEquals(RaftError.EIO, copy(snapshot).getRaftError());
+        }
+    }
+
+    /** It takes entries again, so a shortage has to stop the writes. */
+    @Test
+    void when_anotherLeaderSendsTheLog_then_theNodeWaitsForSpaceNoLonger() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(1);
+            freeBytes = 0;
+            assertFalse(copy(leader.save()).isOk());
+            appliedIndex++;
+            assertEquals("", gate.refusal().shortage());
+            assertEquals(Loading.NONE, partial.loading());
         }
     }
 
@@ -223,13 +320,14 @@ class SnapshotDownloadTest {
 
     private SnapshotCopier copy(SnapshotReader offered) throws Exception {
         SnapshotCopier copier = start(offered);
+        clock.advance(Duration.ofSeconds(1)); // for one that finds no space
         copier.join();
         return copier;
     }
 
     /** Begins to copy, as after a restart of the follower. */
     private SnapshotCopier start(SnapshotReader offered) {
-        partial = new PartialSnapshot(clock, received());
+        partial = new PartialSnapshot(clock, received(), gate);
         follower = folders("follower", partial);
         SnapshotCopierOptions options = new SnapshotCopierOptions();
         options.setRaftClientService(members);
@@ -266,6 +364,7 @@ class SnapshotDownloadTest {
     /** Answers a request, until enough was sent. Counts the bytes of the store's files. */
     private FutureImpl<Message> send(GetFileRequest request) throws InterruptedException {
         sending.await();
+        whileSending.run();
         FutureImpl<Message> answer = new FutureImpl<>();
         if (sent >= allowed) {
             answer.failure(new RemotingException("the connection was lost"));
@@ -291,7 +390,7 @@ class SnapshotDownloadTest {
         Leader(String name) {
             home = folder.resolve(name);
             store = Store.open(home.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-            snapshots = folders(name + "/snapshot", new PartialSnapshot(clock, home.resolve("received")));
+            snapshots = folders(name + "/snapshot", new PartialSnapshot(clock, home.resolve("received"), gate));
         }
 
         /** Writes values that cannot be compressed. */

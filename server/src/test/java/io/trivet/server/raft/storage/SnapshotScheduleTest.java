@@ -9,9 +9,11 @@ import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.Inodes;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.Store;
@@ -56,6 +58,7 @@ class SnapshotScheduleTest {
     private StorageSpace space;
     private long logBytes;
     private long allLogBytes;
+    private Inodes inodes = Inodes.UNLIMITED;
     private long freeBytes = 5L << 30;
 
     @BeforeEach
@@ -64,7 +67,7 @@ class SnapshotScheduleTest {
                 ConfigLoader.load(null, List.of("raft.snapshot_log_entries=" + ENTRIES, "raft.snapshot_log_size=1MiB"));
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         snapshots = new Snapshots(clock, store, "test", new Metrics());
-        space = new StorageSpace(clock, config.limits(), store, folder, () -> 10L << 30, () -> freeBytes);
+        space = new StorageSpace(clock, config.limits(), store, folder, () -> 10L << 30, () -> freeBytes, () -> inodes);
         schedule = new SnapshotSchedule(
                 clock,
                 jraft,
@@ -130,6 +133,29 @@ class SnapshotScheduleTest {
     void when_memberDoesNotAnswer_then_nobodyWaitsForIt() {
         apply(ENTRIES);
         update(Role.UNREACHABLE, 0);
+        assertEquals(1, run());
+    }
+
+    /** It may wait for days, and a newer snapshot may be small enough. */
+    @Test
+    void when_memberWaitsForSpace_then_nobodyWaitsForIt() {
+        apply(ENTRIES);
+        update(new MemberStatus(Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "", new Loading(0, 100)));
+        assertEquals(0, run());
+        update(new MemberStatus(Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "full", new Loading(0, 100)));
+        assertEquals(1, run());
+    }
+
+    /** JRaft ends the node if it cannot make the snapshot's folder. */
+    @Test
+    void when_thereAreNoInodes_then_theSnapshotWaitsForSome() {
+        apply(ENTRIES);
+        inodes = new Inodes(10_000, 0);
+        space.look();
+        assertEquals(0, run());
+        inodes = new Inodes(10_000, 500);
+        clock.advance(Duration.ofSeconds(1));
+        space.look();
         assertEquals(1, run());
     }
 
@@ -208,7 +234,10 @@ class SnapshotScheduleTest {
     }
 
     private void update(Role role, long appliedIndex) {
-        MemberStatus status = new MemberStatus(role, 1, "node1", appliedIndex, appliedIndex, 0, "test", 1, 1, "");
+        update(new MemberStatus(role, 1, "node1", appliedIndex, appliedIndex, 0, "test", 1, 1, ""));
+    }
+
+    private void update(MemberStatus status) {
         schedule.update(new ClusterStatus("node1", 1, 0, 1, List.of(new MemberView(config.self(), false, status, 0))));
     }
 

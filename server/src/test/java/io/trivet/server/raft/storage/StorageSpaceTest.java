@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.folder.Inodes;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -14,9 +16,11 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.StoreOptions;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +34,8 @@ class StorageSpaceTest {
     @TempDir
     private Path folder;
 
+    private final ManualScheduler clock = new ManualScheduler();
+    private InodeMonitor.Counter inodes = () -> Inodes.UNLIMITED;
     private Store store;
     private long freeBytes;
 
@@ -99,9 +105,71 @@ class StorageSpaceTest {
         assertFalse(space.needsSnapshot(0), "nothing is short");
     }
 
+    @Test
+    void when_aDownloadHasFiles_then_aNewSnapshotGivesNothingBack() throws Exception {
+        StorageSpace space = space(20 * MIB);
+        look(space, 4);
+        Files.write(Files.createDirectory(DownloadFolder.in(folder)).resolve("part"), new byte[1 << 20]);
+        assertFalse(space.needsSnapshot(0));
+    }
+
+    @Test
+    void when_inodesRunShort_then_itIsShortUntilThereAreSomeToSpare() throws Exception {
+        StorageSpace space = space(10_000 * MIB);
+        lookAtInodes(space, 1000);
+        assertEquals("", space.shortage());
+        lookAtInodes(space, 999);
+        assertEquals("its disk has 999 inodes left, and 1000 must stay free; delete other files", space.shortage());
+        lookAtInodes(space, 1050);
+        assertFalse(space.shortage().isEmpty());
+        lookAtInodes(space, 1100);
+        assertEquals("", space.shortage());
+    }
+
+    @Test
+    void when_inodesCannotBeCounted_then_nothingIsShort() throws Exception {
+        StorageSpace space = space(10_000 * MIB);
+        lookAtInodes(space, 0);
+        inodes = () -> {
+            throw new IOException("there is no stat");
+        };
+        clock.advance(Duration.ofSeconds(1));
+        space.look();
+        assertEquals("", space.shortage());
+    }
+
+    @Test
+    void when_aDownloadWouldTakeWhatMustStayFree_then_itDoesNotFit() throws Exception {
+        StorageSpace space = space(10_000 * MIB);
+        lookAtInodes(space, 1010);
+        assertEquals("", space.downloadShortage(912 * MIB, 10));
+        assertEquals(
+                "the leader's snapshot needs 913 MiB more, but its disk has 2000 MiB left, and 1088 MiB must stay free"
+                        + " (limits.min_free_disk); delete other files, or make the disk larger",
+                space.downloadShortage(912 * MIB + 1, 10));
+        assertEquals(
+                "the leader's snapshot needs 11 more inodes, but its disk has 1010 left, and 1000 must stay free; delete"
+                        + " other files",
+                space.downloadShortage(0, 11));
+    }
+
+    @Test
+    void when_nothingIsToStayFree_then_aDownloadLeavesSpaceToLoadIt() throws Exception {
+        StorageSpace space = space(400 * MIB, "limits.min_free_disk=0");
+        look(space, 100);
+        assertEquals("", space.downloadShortage(83 * MIB, 1));
+        assertFalse(space.downloadShortage(84 * MIB, 1).isEmpty());
+    }
+
+    private void lookAtInodes(StorageSpace space, long free) {
+        inodes = () -> new Inodes(65_536, free);
+        clock.advance(Duration.ofSeconds(1));
+        look(space, 2000);
+    }
+
     private StorageSpace space(long diskBytes, String... overrides) throws Exception {
         Limits limits = ConfigLoader.load(null, List.of(overrides)).limits();
-        return new StorageSpace(SystemScheduler.INSTANCE, limits, store, folder, () -> diskBytes, () -> freeBytes);
+        return new StorageSpace(clock, limits, store, folder, () -> diskBytes, () -> freeBytes, () -> inodes.count());
     }
 
     private void look(StorageSpace space, long freeMib) {

@@ -1,0 +1,41 @@
+package io.trivet.server.folder;
+
+import io.trivet.statemachine.storage.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The folder with what has arrived of a leader's snapshot. The node has acknowledged nothing in it. Stateless. */
+public final class DownloadFolder {
+    private static final Logger LOG = LoggerFactory.getLogger(DownloadFolder.class);
+
+    /** A node needs this much to open a store and its log. A download leaves at least as much free. */
+    public static final long START_BYTES = 16 << 20;
+
+    private DownloadFolder() {}
+
+    /** @param snapshots a node's {@code raft/snapshot} */
+    public static Path in(Path snapshots) {
+        return snapshots.resolve("received");
+    }
+
+    /** Deletes the folder if the node could not start beside it. A crash may leave any of its files: each counts alone. */
+    static void deleteIfDiskIsFull(Path snapshots) throws IOException {
+        Path folder = in(snapshots);
+        if (Files.exists(folder) && (folder.toFile().getUsableSpace() < START_BYTES || lacksInodes(folder))) {
+            LOG.warn(
+                    "the disk is full: this node deletes what has arrived of the leader's snapshot, so that it can start");
+            Disk.deleteTree(folder);
+        }
+    }
+
+    private static boolean lacksInodes(Path folder) {
+        try {
+            return Inodes.of(folder).areExhausted();
+        } catch (IOException e) {
+            return false; // the running node logs why they cannot be counted
+        }
+    }
+}

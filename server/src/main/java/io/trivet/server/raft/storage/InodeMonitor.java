@@ -1,0 +1,70 @@
+package io.trivet.server.raft.storage;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.Inodes;
+import java.io.IOException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the last count of a disk's inodes, because each count starts a process. While they cannot be counted, they are
+ * taken as unlimited.
+ */
+final class InodeMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(InodeMonitor.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** The same while there are so many that no program can take them in that time. */
+    private static final Duration LONG_INTERVAL = Duration.ofSeconds(10);
+
+    private static final long MOST_IN_LONG_INTERVAL = 1_000_000;
+
+    /** As {@link Inodes#of}. */
+    @FunctionalInterface
+    interface Counter {
+        Inodes count() throws IOException;
+    }
+
+    private final Scheduler scheduler;
+    private final Counter counter;
+    private volatile Inodes last = Inodes.UNLIMITED;
+    private long dueAt;
+    private boolean failed;
+
+    InodeMonitor(Scheduler scheduler, Counter counter) {
+        this.scheduler = scheduler;
+        this.counter = counter;
+        this.dueAt = scheduler.nanoTime();
+    }
+
+    /** The last count. Any thread. */
+    Inodes last() {
+        return last;
+    }
+
+    /** Counts again if that is due, and returns the last count. One thread at a time, which it may block. */
+    Inodes refresh() {
+        if (scheduler.nanoTime() - dueAt >= 0) {
+            last = count();
+            dueAt = scheduler.nanoTime() + (last.free() > MOST_IN_LONG_INTERVAL ? LONG_INTERVAL : INTERVAL).toNanos();
+        }
+        return last;
+    }
+
+    private Inodes count() {
+        try {
+            Inodes counted = counter.count();
+            failed = false;
+            return counted;
+        } catch (IOException e) {
+            if (!failed) {
+                LOG.warn(
+                        "this node cannot count the free inodes of its disk, and ends if they run out: {}",
+                        e.getMessage());
+            }
+            failed = true;
+            return Inodes.UNLIMITED;
+        }
+    }
+}
