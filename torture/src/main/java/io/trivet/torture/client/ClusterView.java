@@ -29,5 +29,6 @@ public record ClusterView(
             @JsonProperty("id") String id,
             @JsonProperty("role") String role,
             @JsonProperty("applied_index") long appliedIndex,
-            @JsonProperty("committed_index") long committedIndex) {}
+            @JsonProperty("committed_index") long committedIndex,
+            @JsonProperty("shortage") @Nullable String shortage) {}
 }

@@ -255,6 +255,11 @@ public final class KvClient implements RecordCalls {
         return observe(id, false);
     }
 
+    /** {@code DELETE /v1/cluster/members/{id}}. */
+    public Reply remove(String id) {
+        return send(request("/v1/cluster/members/" + id, null).DELETE()).join();
+    }
+
     private Reply observe(String id, boolean observes) {
         return send(request("/v1/cluster/members/" + id, null)
                         .header("Content-Type", "application/json")

@@ -19,6 +19,8 @@ public final class Disk {
     private static final Duration COMMAND = Duration.ofSeconds(20);
     private static final Path MOUNTS = Path.of("/proc/self/mounts");
     private static final String ROOMY = "2g";
+    private static final int INODES = 10_000;
+    private static final String INODE_TAKERS = ".inodes";
     private static final int ATTEMPTS = 50;
     private static final int SLACK_KIB = 64;
 
@@ -40,7 +42,7 @@ public final class Disk {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        run("mount", "-t", "tmpfs", "-o", "size=" + ROOMY, "trivet", folder.toString());
+        run("mount", "-t", "tmpfs", "-o", "size=" + ROOMY + ",nr_inodes=" + INODES, "trivet", folder.toString());
         return new Disk(folder);
     }
 
@@ -79,6 +81,33 @@ public final class Disk {
     /** Makes space again. */
     public void free() {
         resize(ROOMY).checked();
+    }
+
+    /** Writes a file that takes all free space, to the last byte. */
+    public void fillWith(Path file) throws IOException {
+        Files.write(file, new byte[Math.toIntExact(mount.toFile().getUsableSpace())]);
+    }
+
+    /** Makes empty files until there is no free inode. */
+    public void takeInodes() {
+        try {
+            Path folder = Files.createDirectory(mount.resolve(INODE_TAKERS));
+            for (int i = 0; i < INODES; i++) {
+                Files.createFile(folder.resolve(Integer.toString(i)));
+            }
+        } catch (IOException e) {
+            return; // none is left
+        }
+        throw new IllegalStateException(mount + " does not limit its inodes");
+    }
+
+    /** Deletes the files of {@link #takeInodes}. */
+    public void freeInodes() {
+        try {
+            LocalCluster.deleteTree(mount.resolve(INODE_TAKERS));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Unmounts it. Processes can still use files that they have open. */

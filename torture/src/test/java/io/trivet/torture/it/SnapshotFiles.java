@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Looks for the snapshots of a node in its data folder. */
@@ -34,17 +36,34 @@ final class SnapshotFiles {
 
     /** Waits until each of these nodes has taken so many more snapshots. Its log is cut behind the one before the last. */
     static void awaitMore(List<NodeProcess> nodes, int count) {
+        awaitMore(nodes, count, () -> {});
+    }
+
+    /** The same, and writes meanwhile. */
+    static void awaitMore(List<NodeProcess> nodes, int count, Runnable write) {
         for (int i = 0; i < count; i++) {
-            for (NodeProcess node : nodes) {
-                long older = newest(node);
-                Poll.until("a new snapshot of " + node, Clusters.PATIENCE, () -> newest(node) > older);
-            }
+            Map<NodeProcess, Long> older =
+                    nodes.stream().collect(Collectors.toMap(node -> node, SnapshotFiles::newest));
+            older.forEach((node, index) -> Poll.until("a new snapshot of " + node, Clusters.PATIENCE, () -> {
+                write.run();
+                return newest(node) > index;
+            }));
         }
+    }
+
+    /** The folder with the store's files in the newest snapshot. */
+    static Path newestStore(NodeProcess node) {
+        return folder(node).resolve(PREFIX + newest(node)).resolve("store");
+    }
+
+    /** The folder of the snapshot that is being received. */
+    static Path received(NodeProcess node) {
+        return folder(node).resolve("received");
     }
 
     /** How many bytes there are of the snapshot that is being received, as far as written since an instant. */
     static long unfinishedBytes(NodeProcess node, Instant since) {
-        try (Stream<Path> tree = Files.walk(folder(node).resolve("received"))) {
+        try (Stream<Path> tree = Files.walk(received(node))) {
             return tree.map(Path::toFile)
                     .filter(file -> file.isFile() && file.lastModified() >= since.toEpochMilli())
                     .mapToLong(File::length)
