@@ -33,7 +33,6 @@ class InterruptedInstallIT {
                 .with("raft.snapshot_log_entries", "200")
                 .with("raft.snapshot_interval", "1h");
         try (LocalCluster cluster = Clusters.start(spec)) {
-            DATA.put(cluster.nodes(), 0, IN_FLIGHT);
             try (Workload load = Workload.start(cluster, WorkloadSpec.MIXED, history, seed, 0)) {
                 for (int cycle = 0; cycle < CYCLES; cycle++) {
                     NodeProcess away = cluster.others(cluster.awaitLeader(Clusters.PATIENCE))
@@ -58,12 +57,25 @@ class InterruptedInstallIT {
         }
     }
 
-    /** Kills a follower and waits until the others have cut their logs past what it has. */
+    /**
+     * Kills a follower and waits until the others have cut their logs past what it has. The data is written anew meanwhile,
+     * or the follower might have most files of the snapshot.
+     */
     private static void leaveBehind(LocalCluster cluster, NodeProcess follower) {
         follower.kill9();
         List<NodeProcess> others = cluster.others(follower);
         others.stream().filter(node -> !node.alive()).forEach(NodeProcess::start);
+        Poll.until("the data is written", Clusters.PATIENCE, () -> putData(others));
         SnapshotFiles.awaitMore(others, 2);
+    }
+
+    private static boolean putData(List<NodeProcess> nodes) {
+        try {
+            DATA.put(nodes, 0, IN_FLIGHT);
+            return true;
+        } catch (IllegalStateException e) {
+            return false; // a node is starting, or the leader changes
+        }
     }
 
     /** Interrupts an install; after each kill that came too late, the follower has to be left behind again. */
