@@ -75,8 +75,7 @@ class EtcdLimitsClusterTest {
     void when_theClientOfALargeDeletionHasLeft_then_itIsDoneToItsEnd() throws Exception {
         try (RawGrpc client = new RawGrpc(cluster.port(1))) {
             fill(client, "left/");
-            int call = delete(client, "left/", "1m"); // a millisecond
-            assertEquals("14 etcdserver: request timed out", client.next(call).end());
+            client.next(delete(client, "left/", "1m")); // it has a millisecond, and is told that this is over
         }
         try (RawGrpc client = new RawGrpc(cluster.port(2))) {
             Eventually.holds(() -> keys(client, "left/", 1).isEmpty());

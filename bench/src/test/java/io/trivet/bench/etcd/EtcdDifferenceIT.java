@@ -1,5 +1,6 @@
 package io.trivet.bench.etcd;
 
+import java.util.function.Consumer;
 import io.trivet.torture.workload.Seed;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,6 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A cluster answers as etcd does, but for {@link KnownDifference#ALL}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdDifferenceIT {
+
+    /** The comparisons come first: they want systems that never had users, and count their revisions alike. */
+    private static final int LAST = Integer.MAX_VALUE;
 
     private static Systems systems;
     private static Map<String, Api> apis;
@@ -39,15 +43,30 @@ class EtcdDifferenceIT {
         return Systems.tests(comparison);
     }
 
-    /** Last, because the comparisons want systems that never had users. */
     @ParameterizedTest
-    @Order(Integer.MAX_VALUE)
+    @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
-    void when_clientsShareANode_then_noneCostsAnotherOneAnything(String system) {
+    void when_aClientHasThousandsOfWatches_then_allWork(String system) {
+        with(system, Neighbours::watchMuch);
+    }
+
+    @ParameterizedTest
+    @Order(LAST)
+    @ValueSource(strings = {"etcd", "trivet"})
+    void when_theClientOfALargeDeletionLeaves_then_theOldRecordsGo(String system) {
+        with(system, Neighbours::leaveADeletion);
+    }
+
+    @ParameterizedTest
+    @Order(LAST)
+    @ValueSource(strings = {"etcd", "trivet"})
+    void when_usersAndRolesChange_then_otherClientsGoOn(String system) {
+        with(system, Neighbours::shareUsers);
+    }
+
+    private static void with(String system, Consumer<Neighbours> check) {
         try (Neighbours neighbours = new Neighbours(apis.get(system).nodes())) {
-            neighbours.watchMuch();
-            neighbours.leaveADeletion();
-            neighbours.shareUsers();
+            check.accept(neighbours);
         }
     }
 
