@@ -8,13 +8,17 @@ import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the scripts call Java, whose part a script plays that prints its arguments. */
@@ -74,6 +78,46 @@ class LauncherIT {
         assertEquals(1, count(environment, "bin/trivet", "-XX:TieredStopAtLevel=1"));
         assertEquals(0, count(environment, "bin/restore", "-XX:TieredStopAtLevel=1"));
         assertEquals(0, count(environment, "bin/snapshot", "-XX:TieredStopAtLevel=1"));
+    }
+
+    /** The script sees made-up files in place of the kernel's, in a namespace of its own. */
+    @EnabledOnOs(OS.LINUX)
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0::/system.slice/a b.service | system.slice/a b.service/memory.max=400 | 200
+            0::/team.slice/trivet.service | team.slice/memory.max=300,team.slice/trivet.service/memory.max=max | 150
+            0::/team.slice/trivet.service | memory.max=900,team.slice/memory.max=800,team.slice/trivet.service/memory.max=600 | 300
+            0::/team.slice/trivet.service | other.slice/memory.max=300,team.slice/memory.max=2048 | 512
+            0::/ | memory.max=256 | 128
+            5:cpu:/other,4:memory:/team/trivet,0::/ | memory/team/memory.limit_in_bytes=400,memory/other/memory.limit_in_bytes=100 | 200
+            4:memory:/docker/f00d | memory/memory.limit_in_bytes=256 | 128
+            4:memory:/ | memory/memory.limit_in_bytes=18446744073709551615B | 512
+            """)
+    void when_aCgroupLimitsMemory_then_theHeapIsHalfOfIt(String groups, String limits, int heap, @TempDir Path kernel)
+            throws IOException {
+        List<String> unshare = List.of("unshare", "--map-root-user", "--mount", "bash", "-c");
+        String mounts = "mount --bind \"$0/cgroup\" /sys/fs/cgroup && mount --bind \"$0/groups\" /proc/$$/cgroup";
+        Files.createDirectories(kernel.resolve("cgroup"));
+        Files.writeString(kernel.resolve("groups"), groups.replace(',', '\n') + "\n");
+        for (String limit : limits.split(",", -1)) {
+            Path file = kernel.resolve("cgroup").resolve(limit.substring(0, limit.indexOf('=')));
+            String value = limit.substring(limit.indexOf('=') + 1); // MiB, unless it ends with B
+            Files.createDirectories(file.getParent());
+            Files.writeString(
+                    file, (value.matches("[0-9]+") ? Long.parseLong(value) << 20 : value.replace("B", "")) + "\n");
+        }
+        List<String> command = new ArrayList<>(unshare);
+        command.addAll(List.of(mounts + " && echo mounted && exec \"$1\" --version", kernel.toString()));
+        command.add(checkout.root().resolve("bin/trivet").toString());
+        Tool tool = Tool.run(Checkout.LIMIT, checkout.environment(), command);
+        assumeTrue(tool.output().startsWith("mounted"), "this user cannot have a namespace for mounts");
+        assertEquals(
+                List.of("-Xmx" + heap + "m"),
+                tool.checked()
+                        .output()
+                        .lines()
+                        .filter(line -> line.startsWith("-Xmx"))
+                        .toList());
     }
 
     /** As after ssh, which brings the locale of another machine. */
