@@ -71,7 +71,10 @@ public final class Database implements RowSource, AutoCloseable {
     private static final double SHARE_OF_CACHE_FOR_INDEXES = 0.8;
 
     private static final int INDEX_PIECE_BYTES = 4 << 10;
-    private static final int MAX_OPEN_FILES = 512;
+
+    /** RocksDB keeps open files in 64 shards, unless it is told otherwise, and at least one in each whatever the limit. */
+    private static final int FILES_A_SHARD = 8;
+
     private static final int BACKGROUND_JOBS = 2;
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int INFO_LOGS = 3;
@@ -229,13 +232,19 @@ public final class Database implements RowSource, AutoCloseable {
                 .setAvoidFlushDuringShutdown(true)
                 .setParanoidChecks(true)
                 .setDbWriteBufferSize(options.writeBufferBytes())
-                .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setMaxOpenFiles(options.openFiles())
+                .setTableCacheNumshardbits(log2(options.openFiles() / FILES_A_SHARD))
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(INFO_LOGS)
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0);
+    }
+
+    /** Rounded down, and 0 for 0. */
+    private static int log2(int number) {
+        return Integer.numberOfTrailingZeros(Integer.highestOneBit(Math.max(1, number)));
     }
 
     private ColumnFamilyOptions familyOptions(StoreOptions options, BlockBasedTableConfig tables) {

@@ -1,20 +1,28 @@
 package io.trivet.statemachine.storage;
 
 /**
- * How much memory a store may use.
+ * How much memory a store may use, and how many files.
  *
  * @param blockCacheBytes bytes of the cache of table blocks, indexes and filters; above 0
  * @param rowCacheBytes bytes of the cache of short rows; above 0
  * @param writeBufferBytes bytes of changes held in memory before they are flushed to table files; above 0. While a
  *     flush runs, as much again may be in use.
+ * @param openFiles how many files it keeps open; RocksDB takes 20 at least. Those that are being read stay open beyond it.
  */
-public record StoreOptions(long blockCacheBytes, long rowCacheBytes, long writeBufferBytes) {
+public record StoreOptions(long blockCacheBytes, long rowCacheBytes, long writeBufferBytes, int openFiles) {
+    private static final int OPEN_FILES = 512;
+
     /** 48 MiB of each cache, 32 MiB of write buffer. */
     public static final StoreOptions DEFAULTS = new StoreOptions(48L << 20, 48L << 20, 32L << 20);
 
     public StoreOptions {
-        if (blockCacheBytes <= 0 || rowCacheBytes <= 0 || writeBufferBytes <= 0) {
+        if (blockCacheBytes <= 0 || rowCacheBytes <= 0 || writeBufferBytes <= 0 || openFiles <= 0) {
             throw new IllegalArgumentException("sizes must be above 0");
         }
+    }
+
+    /** With 512 open files. */
+    public StoreOptions(long blockCacheBytes, long rowCacheBytes, long writeBufferBytes) {
+        this(blockCacheBytes, rowCacheBytes, writeBufferBytes, OPEN_FILES);
     }
 }
