@@ -36,7 +36,7 @@ http:
   idle_timeout: 75s  # a duration from 100ms to 24h
   # Requests that take longer are logged, with what they waited for; 0 turns that off.
   slow_request: 1s  # a duration from 0ms to 24h
-  # How many connections of clients are open at most.
+  # How many connections of clients are open at most; fewer if the limit of open files is too low for them.
   max_connections: 12000  # an integer from 1 to 1000000
   # Sites whose pages may call this node from a browser, besides its own; those of all others are refused.
   allowed_origins: []  # a list of origins such as [https://app.example.com]

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.OpenFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.http.HttpServer;
@@ -80,7 +81,7 @@ public final class Node implements AutoCloseable {
      * @param fatal ends the process when the node's storage fails later
      */
     public static Node start(NodeConfig config, FatalErrorHandler fatal) throws StartupException, InterruptedException {
-        Node node = new Node(config);
+        Node node = new Node(withinOpenFiles(config));
         try {
             node.startParts(fatal);
             return node;
@@ -88,6 +89,26 @@ public final class Node implements AutoCloseable {
             node.closeParts();
             throw e;
         }
+    }
+
+    /** Allows clients no more connections than leave the node the files that it needs itself. */
+    private static NodeConfig withinOpenFiles(NodeConfig config) throws StartupException {
+        OpenFiles files = OpenFiles.ofProcess();
+        int connections = files.forClients(config);
+        String limit = "this process may open only " + files.limit() + " files";
+        String advice = "raise the limit to " + OpenFiles.wanted(config) + " (ulimit -n, or LimitNOFILE of systemd)";
+        if (connections == 0) {
+            throw new StartupException(
+                    ExitCode.CONFIGURATION, limit + ", and the node needs them all itself; " + advice, null);
+        } else if (connections < config.http().maxConnections()) {
+            LOG.warn(
+                    "{}, so it takes {} connections of clients, and not the {} of http.max_connections; {}",
+                    limit,
+                    connections,
+                    config.http().maxConnections(),
+                    advice);
+        }
+        return config.withMaxConnections(connections);
     }
 
     private void startParts(FatalErrorHandler fatal) throws StartupException, InterruptedException {
@@ -236,7 +257,11 @@ public final class Node implements AutoCloseable {
             return Store.open(
                     path,
                     config.clusterId(),
-                    new StoreOptions(storage.blockCacheBytes(), storage.rowCacheBytes(), storage.writeBufferBytes()));
+                    new StoreOptions(
+                            storage.blockCacheBytes(),
+                            storage.rowCacheBytes(),
+                            storage.writeBufferBytes(),
+                            OpenFiles.ofProcess().forStore()));
         } catch (StoreException e) {
             throw new StartupException(FatalExit.code(e), String.valueOf(e.getMessage()), e);
         }

@@ -31,6 +31,23 @@ public record NodeConfig(
         members = List.copyOf(members);
     }
 
+    /** The same with another {@code http.max_connections}. */
+    public NodeConfig withMaxConnections(int connections) {
+        Http changed = new Http(
+                http.listen(),
+                http.ioThreads(),
+                http.workerThreads(),
+                http.requestHeaderTimeout(),
+                http.requestBodyTimeout(),
+                http.idleTimeout(),
+                http.slowRequest(),
+                connections,
+                http.allowedOrigins(),
+                http.tls());
+        return new NodeConfig(
+                nodeId, dataDir, clusterId, members, changed, raft, auth, limits, retention, storage, audit);
+    }
+
     /** This node's entry in the members. */
     public Member self() {
         Member self = member(nodeId);

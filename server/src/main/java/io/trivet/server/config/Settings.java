@@ -102,7 +102,7 @@ public final class Settings {
             "http.max_connections",
             integer(1, 1_000_000),
             "12000",
-            "How many connections of clients are open at most.");
+            "How many connections of clients are open at most; fewer if the limit of open files is too low for them.");
     static final Setting<List<String>> ALLOWED_ORIGINS = setting(
             "http.allowed_origins",
             origins(),

@@ -49,6 +49,9 @@ final class FrameConnection {
 
     /** Receives the messages. Must not block. */
     interface Receiver {
+        /** The side that opened the connection has named this protocol. Called on the connection's I/O thread. */
+        default void identified() {}
+
         /** A message has arrived. Called on the connection's I/O thread. */
         void received(long call, Message message);
 
@@ -304,6 +307,7 @@ final class FrameConnection {
             receiver.received(call, message);
         } else {
             identified = true;
+            receiver.identified();
         }
     }
 

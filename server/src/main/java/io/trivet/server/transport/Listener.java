@@ -1,6 +1,7 @@
 package io.trivet.server.transport;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.OpenFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,16 +43,10 @@ public final class Listener implements AutoCloseable {
 
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
-    /** Members open a few each. */
-    private static final int MAX_CONNECTIONS = 1000;
+    /** A member that finds the queue full connects a second later, which is longer than it waits. */
+    private static final int BACKLOG = 1000;
 
     private static final int MAX_REFUSALS = 1000;
-
-    private static final OptionMap SOCKET = OptionMap.builder()
-            .addAll(PeerConnection.SOCKET)
-            .set(Options.CONNECTION_HIGH_WATER, MAX_CONNECTIONS)
-            .set(Options.CONNECTION_LOW_WATER, MAX_CONNECTIONS)
-            .getMap();
 
     private final Scheduler scheduler;
     private final Supplier<Handler> handlers;
@@ -60,6 +55,7 @@ public final class Listener implements AutoCloseable {
     /** What the log says already since a member was accepted: one that is refused tries again and again. */
     private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
+    private final Strangers strangers;
     private final AcceptingChannel<StreamConnection> channel;
 
     private Listener(
@@ -72,7 +68,15 @@ public final class Listener implements AutoCloseable {
         this.scheduler = scheduler;
         this.handlers = handlers;
         this.tls = tls;
-        this.channel = threads.listen(address, SOCKET, this::accepted);
+        int connections = OpenFiles.ofProcess().forMembers();
+        this.strangers = new Strangers(connections / 2);
+        OptionMap socket = OptionMap.builder()
+                .addAll(PeerConnection.SOCKET)
+                .set(Options.BACKLOG, BACKLOG)
+                .set(Options.CONNECTION_HIGH_WATER, connections)
+                .set(Options.CONNECTION_LOW_WATER, connections)
+                .getMap();
+        this.channel = threads.listen(address, socket, this::accepted);
     }
 
     /**
@@ -96,6 +100,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void accepted(StreamConnection accepted) {
+        strangers.add(accepted);
         if (tls == null) {
             opened(accepted);
         } else {
@@ -167,10 +172,17 @@ public final class Listener implements AutoCloseable {
     /** A connection that another member has opened. */
     private final class InboundSession implements FrameConnection.Receiver {
         private final Handler handler = handlers.get();
+        private final StreamConnection accepted;
         private final FrameConnection connection;
 
         InboundSession(StreamConnection accepted) {
+            this.accepted = accepted;
             connection = FrameConnection.accepted(scheduler, accepted, this);
+        }
+
+        @Override
+        public void identified() {
+            strangers.remove(accepted);
         }
 
         @Override

@@ -97,9 +97,17 @@ public final class TlsHandshake {
         } catch (RejectedExecutionException e) {
             return; // as above
         }
+        connection.setCloseListener(closed -> onIoThread(this::abandon));
         source.setReadListener(ready -> proceed());
         sink.setWriteListener(ready -> proceed());
         proceed();
+    }
+
+    /** This node has closed the connection, to make room for another. The timeout would keep it in memory. */
+    private void abandon() {
+        if (timeout != null) {
+            fail(new EOFException("the connection was closed"));
+        }
     }
 
     private void cutOff() {

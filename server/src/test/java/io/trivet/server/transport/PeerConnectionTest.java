@@ -11,6 +11,7 @@ import io.trivet.server.Eventually;
 import io.trivet.server.FreePorts;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.OpenFiles;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -226,6 +227,28 @@ class PeerConnectionTest {
         clock.advance(Duration.ofMillis(1));
         listener.closeSilent();
         closed.get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void when_connectionsAreLeaked_then_membersKeepTheirs_andGetNewOnes() throws Exception {
+        connect();
+        int before = connected.get();
+        List<Socket> leaked = new ArrayList<>();
+        try {
+            for (int i = OpenFiles.ofProcess().forMembers(); i >= 0; i--) {
+                leaked.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+            leaked.get(0).setSoTimeout(60_000);
+            assertEquals(-1, leaked.get(0).getInputStream().read(), "the oldest gives way");
+            connect();
+            assertTrue(connected.get() <= Math.max(before, 1), "the member has the same connection");
+            connection.disconnect();
+            connect();
+        } finally {
+            for (Socket socket : leaked) {
+                socket.close();
+            }
+        }
     }
 
     @Test
