@@ -2,6 +2,8 @@ package io.trivet.server.http;
 
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.ChunkedBody;
+import io.trivet.server.http.connection.ClientConnection;
+import io.trivet.server.http.connection.DepartureMonitor;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
@@ -9,6 +11,7 @@ import io.trivet.server.transport.IoThreads;
 import io.undertow.io.IoCallback;
 import io.undertow.io.Receiver;
 import io.undertow.io.Sender;
+import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.server.protocol.http.HttpServerConnection;
@@ -189,6 +192,23 @@ final class BodyReader {
             exchange.getRequestReceiver().receivePartialBytes(this, this);
             if (!ended) { // usually the body has arrived together with the request
                 timer = IoThreads.after(exchange.getIoThread(), timeout, this::late);
+                if (!(exchange.getConnection() instanceof HttpServerConnection)) {
+                    watchHttp2();
+                }
+            }
+        }
+
+        /** Undertow tells the reader of a body nothing when an HTTP/2 connection ends. */
+        private void watchHttp2() {
+            DepartureMonitor.watch(exchange, this::left);
+            if (!exchange.getConnection().isOpen()) { // while the token was looked up
+                left();
+            }
+        }
+
+        private void left() {
+            if (end()) {
+                ClientConnection.cutOff(exchange, Connectors.getConduitSinkChannel(exchange));
             }
         }
 

@@ -11,7 +11,9 @@ import io.trivet.server.http.etcd.rpc.EtcdMethod;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.message.Body;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Level;
@@ -34,6 +36,8 @@ public final class EtcdApi {
     private static final HttpString TOKEN = new HttpString("token");
     private static final String BEARER = "Bearer ";
     private static final String GATEWAY = "/v3/";
+
+    private static final int LATE = 408;
 
     /** What a message has beside keys and values. */
     static final int REST = 4096;
@@ -82,7 +86,7 @@ public final class EtcdApi {
     public static ErrorFormat errors(HttpServerExchange exchange, String path) {
         return (failure, write) -> {
             GrpcStatus status = EtcdErrors.status(failure, credentials(exchange) != null);
-            exchange.putAttachment(REFUSAL, EtcdErrors.httpStatus(status));
+            exchange.putAttachment(REFUSAL, isLate(failure) ? LATE : EtcdErrors.httpStatus(status));
             if (isGrpc(path)) {
                 return status.equals(EtcdErrors.NO_LEADER) && LeaderlessCall.is(exchange)
                         ? new Response(200, Map.of(), null, new Body.Pushed(LeaderlessCall::sendOn))
@@ -91,6 +95,11 @@ public final class EtcdApi {
             EtcdErrors.holdInJson(exchange, status);
             return EtcdErrors.json(status);
         };
+    }
+
+    /** Whether the client has not sent its message in time. It is told of overload, for lack of a better code, but that is not what happened. */
+    private static boolean isLate(Throwable failure) {
+        return failure instanceof ProblemException && ErrorAnswers.of(failure).status() == LATE;
     }
 
     /** The token of a request, in the form that {@code Authorization} has elsewhere; null without one. */
