@@ -16,6 +16,7 @@ import io.undertow.util.AttachmentKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,7 +51,8 @@ public final class RequestAudit {
      */
     public void admit(HttpServerExchange exchange, String path, boolean mayWrite) {
         String method = exchange.getRequestMethod().toString();
-        boolean isRead = !mayWrite && EtcdApi.has(path); // there everything is a POST
+        // In etcd's API a POST may be a read, and the GET of a WebSocket a write.
+        boolean isRead = EtcdApi.has(path) ? !mayWrite : READ_METHODS.contains(method);
         exchange.putAttachment(IS_READ, isRead);
         if (log.isRefusing() && isRecorded(method, isRead, path, 200)) {
             throw ErrorAnswers.auditUnavailable();
@@ -58,7 +60,7 @@ public final class RequestAudit {
     }
 
     private boolean isRecorded(String method, boolean isRead, String path, int status) {
-        return !(isRead || READ_METHODS.contains(method))
+        return !isRead
                 || REFUSALS.contains(status)
                 || path.equals(BACKUP)
                 || (log.hasReads() && isOfData.test(path) && !method.equals("OPTIONS"));
@@ -81,7 +83,8 @@ public final class RequestAudit {
             ErrorFormat errors,
             Consumer<Response> send) {
         String method = exchange.getRequestMethod().toString();
-        if (!isRecorded(method, Boolean.TRUE.equals(exchange.getAttachment(IS_READ)), path, status)) {
+        boolean isRead = Objects.requireNonNullElse(exchange.getAttachment(IS_READ), READ_METHODS.contains(method));
+        if (!isRecorded(method, isRead, path, status)) {
             send.accept(response);
             return;
         }
