@@ -13,6 +13,8 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.audit.RequestAudit;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.ClientConnections;
+import io.trivet.server.http.connection.RequestEnd;
+import io.trivet.server.http.connection.WebSocketHandshake;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.ErrorAnswers;
@@ -154,7 +156,7 @@ final class Dispatcher implements HttpHandler {
                 return;
             }
             countForRate(exchange, path, false);
-            route = route(method, path);
+            route = route(WebSocketHandshake.isAsked(exchange) && EtcdApi.has(path) ? Route.WEB_SOCKET : method, path);
             if (audit != null) {
                 audit.admit(exchange, path, route.write());
             }
@@ -338,13 +340,12 @@ final class Dispatcher implements HttpHandler {
 
     private void count(HttpServerExchange exchange, String route, String method, long begun) {
         exchange.setStatusCode(CLIENT_LEFT); // until there is an answer
-        exchange.addExchangeCompleteListener((done, next) -> {
+        RequestEnd.then(exchange, () -> {
             try {
-                ended(done, route, method, scheduler.nanoTime() - begun);
+                ended(exchange, route, method, scheduler.nanoTime() - begun);
             } catch (RuntimeException | Error e) { // Undertow would close the connection, with the answer in it
                 LOG.error("a request was not counted", e);
             }
-            next.proceed();
         });
     }
 

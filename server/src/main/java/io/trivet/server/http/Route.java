@@ -28,6 +28,9 @@ record Route(
         @Nullable Set<WriteHeader> headers,
         boolean write,
         Endpoint endpoint) {
+    /** Stands for the method of a GET that opens a WebSocket. */
+    static final String WEB_SOCKET = "WebSocket";
+
     private static final String KEY = "{key}";
 
     /** For a short body, or none. */

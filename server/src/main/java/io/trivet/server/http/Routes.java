@@ -186,9 +186,10 @@ final class Routes {
 
     private static Route route(EtcdMethod method) {
         Endpoint endpoint = method.endpoint()::handle;
+        String verb = method.isWebSocket() ? Route.WEB_SOCKET : "POST";
         Route call = method.isWrite()
-                ? write("POST", method.path(), method.rule(), endpoint)
-                : action("POST", method.path(), method.rule(), endpoint);
+                ? write(verb, method.path(), method.rule(), endpoint)
+                : action(verb, method.path(), method.rule(), endpoint);
         return call.query()
                 .ignoringHeaders() // as etcd does
                 .body(BodyLimit.of(method.maxBody()));

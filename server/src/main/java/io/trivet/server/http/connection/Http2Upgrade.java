@@ -23,7 +23,9 @@ public final class Http2Upgrade implements HttpHandler {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        if (exchange.isRequestComplete() && exchange.getRequestHeaders().contains(Headers.UPGRADE)) {
+        if (exchange.isRequestComplete()
+                && exchange.getRequestHeaders().contains(Headers.UPGRADE)
+                && !WebSocketHandshake.isAsked(exchange)) {
             Http2Source client = ClientConnection.awaitHttp2(exchange);
             new Http2UpgradeHandler(request -> handle(request, client)).handleRequest(exchange);
         } else {

@@ -23,17 +23,14 @@ public final class LastingAnswers {
     }
 
     /**
-     * Adds an answer until its exchange is complete, and notices from now on if its client's machine vanishes.
+     * Adds an answer until its request ends, and notices from now on if its client's machine vanishes.
      *
      * @param end ends the answer; any thread may call it, more than once
      */
     public static void add(HttpServerExchange exchange, Runnable end) {
         LastingAnswers all = exchange.getAttachment(KEY);
         all.ends.add(end);
-        exchange.addExchangeCompleteListener((done, next) -> {
-            all.ends.remove(end);
-            next.proceed();
-        });
+        RequestEnd.then(exchange, () -> all.ends.remove(end));
         all.connections.probe(exchange);
         if (all.isStopping) {
             end.run();

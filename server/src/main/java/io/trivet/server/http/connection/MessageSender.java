@@ -18,9 +18,9 @@ import org.xnio.channels.StreamSinkChannel;
  * Sends an answer message by message, as fast as its client reads and without a thread of its own. Of what the client has not read yet it holds
  * one message. Runs on the connection's I/O thread, except for {@link #start}, {@link #wake} and {@link #cutOffAfter}, which any thread may call.
  */
-public final class MessageSender {
+public final class MessageSender implements Sender {
     /** Shorter messages are sent together, up to so many bytes, and do not count as unread. */
-    private static final int SHORT_BYTES = 4096;
+    static final int SHORT_BYTES = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
@@ -77,7 +77,7 @@ public final class MessageSender {
         this.source = source;
     }
 
-    /** Begins to send. Must be called once. */
+    @Override
     public void start() {
         exchange.addExchangeCompleteListener((done, next) -> {
             execute(this::close);
@@ -93,7 +93,7 @@ public final class MessageSender {
         Threads.execute(exchange.getIoThread(), task);
     }
 
-    /** Says that there is a message, or that the answer has ended. */
+    @Override
     public void wake() {
         if (isAwake.compareAndSet(false, true)) {
             execute(() -> {
@@ -103,11 +103,7 @@ public final class MessageSender {
         }
     }
 
-    /**
-     * Takes memory for the next message, until the client has taken that. Returns false when other clients have too much.
-     *
-     * @param bytes how long the message is, about
-     */
+    @Override
     public boolean reserve(int bytes) {
         if (bytes <= SHORT_BYTES) {
             return true;
@@ -240,12 +236,12 @@ public final class MessageSender {
         }
     }
 
-    /** Cuts the answer off unless it has ended after some time. */
+    @Override
     public void cutOffAfter(Duration time) {
         IoThreads.after(exchange.getIoThread(), time, this::cutOff);
     }
 
-    /** Ends the answer in a way that tells the client that it is not whole. */
+    @Override
     public void cutOff() {
         if (!isClosed) {
             close();

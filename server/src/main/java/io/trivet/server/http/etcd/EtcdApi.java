@@ -6,6 +6,7 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.LeaderlessCall;
+import io.trivet.server.http.connection.WebSocketHandshake;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
@@ -106,7 +107,8 @@ public final class EtcdApi {
     public static @Nullable String credentials(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
         String token = headers.getFirst(TOKEN);
-        String text = token == null ? headers.getFirst(Headers.AUTHORIZATION) : token;
+        String header = token == null ? headers.getFirst(Headers.AUTHORIZATION) : token;
+        String text = header == null ? WebSocketHandshake.token(exchange) : header;
         return text == null || text.regionMatches(true, 0, BEARER, 0, BEARER.length()) ? text : BEARER + text;
     }
 }

@@ -6,15 +6,21 @@ import io.trivet.server.http.message.Response;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One method of etcd's API at one address. The request is a POST.
+ * One method of etcd's API at one address.
  *
  * @param path the address
  * @param rule what a token must allow
  * @param maxBody how many bytes the body may have; 0 where the call reads it itself, for as long as it lasts
  * @param isWrite whether it may change data
+ * @param isWebSocket whether the request opens a WebSocket; otherwise it is a POST
  * @param endpoint answers a request
  */
-public record EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, Endpoint endpoint) {
+public record EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, boolean isWebSocket, Endpoint endpoint) {
+
+    /** One whose request is a POST. */
+    public EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, Endpoint endpoint) {
+        this(path, rule, maxBody, isWrite, false, endpoint);
+    }
 
     /** Runs on an I/O thread and must not block. */
     @FunctionalInterface

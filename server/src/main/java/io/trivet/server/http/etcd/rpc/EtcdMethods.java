@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the methods of etcd's API, each at its address over gRPC and at those of the JSON gateway. */
 public final class EtcdMethods {
@@ -135,7 +136,7 @@ public final class EtcdMethods {
     }
 
     /**
-     * Adds one in which messages go both ways for as long as it lasts.
+     * Adds one in which messages go both ways for as long as it lasts. The gateway has it as a POST and as a WebSocket.
      *
      * @param call begins it
      */
@@ -146,9 +147,21 @@ public final class EtcdMethods {
             return stream(
                     signature,
                     request,
+                    200,
                     Json.MEDIA_TYPE,
                     exchange -> MessageStream.start(
                             exchange, request.body(), format, streams, stream -> call.apply(request, stream)));
+        });
+        addWebSocket(signature, request -> {
+            StreamFormat<Q> format = new GatewayStreamFormat<>(prototype);
+            int maxBytes = GATEWAY_FACTOR * signature.maxBytes();
+            return stream(
+                    signature,
+                    request,
+                    101,
+                    null,
+                    exchange -> MessageStream.startWebSocket(
+                            exchange, maxBytes, format, streams, stream -> call.apply(request, stream)));
         });
         addGrpc(signature, 0, request -> {
             if (request.isLeaderless()) { // a watch would stay here, and hear nothing
@@ -159,6 +172,7 @@ public final class EtcdMethods {
             return stream(
                     signature,
                     request,
+                    200,
                     GrpcMessages.MEDIA_TYPE,
                     exchange -> MessageStream.start(
                             exchange, null, format, streams, stream -> call.apply(request, stream)));
@@ -166,19 +180,30 @@ public final class EtcdMethods {
     }
 
     private static CompletableFuture<Response> stream(
-            Signature signature, Request request, String mediaType, Consumer<HttpServerExchange> start) {
+            Signature signature,
+            Request request,
+            int status,
+            @Nullable String mediaType,
+            Consumer<HttpServerExchange> start) {
         request.authorization().requireSome(signature.isWrite() ? Access.WRITE_ONLY : Access.READ);
-        return CompletableFuture.completedFuture(new Response(200, Map.of(), mediaType, new Body.Pushed(start)));
+        return CompletableFuture.completedFuture(new Response(status, Map.of(), mediaType, new Body.Pushed(start)));
     }
 
     private void addGrpc(Signature signature, int maxBody, EtcdMethod.Endpoint endpoint) {
-        all.add(new EtcdMethod("/" + signature.name(), signature.rule(), maxBody, signature.isWrite(), endpoint));
+        String path = "/" + signature.name();
+        all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
     }
 
     private void addGateway(Signature signature, EtcdMethod.Endpoint endpoint) {
         int maxBody = GATEWAY_FACTOR * signature.maxBytes();
         for (String path : signature.gateway()) {
             all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
+        }
+    }
+
+    private void addWebSocket(Signature signature, EtcdMethod.Endpoint endpoint) {
+        for (String path : signature.gateway()) {
+            all.add(new EtcdMethod(path, signature.rule(), 0, signature.isWrite(), true, endpoint));
         }
     }
 }

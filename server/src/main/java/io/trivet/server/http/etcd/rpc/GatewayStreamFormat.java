@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** Messages as etcd's gateway writes them: each is a line of JSON. The client's messages are its whole body, which comes at once. */
+/** Messages as etcd's gateway writes them: each is a line of JSON. The client's messages come whole: as its body, or over a WebSocket. */
 final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
     private static final byte[] NOTHING = {};
 

@@ -5,12 +5,13 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.MessageSender;
+import io.trivet.server.http.connection.Sender;
+import io.trivet.server.http.connection.WebSocketSender;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,10 +33,8 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private final HttpServerExchange exchange;
-    private final byte @Nullable [] body;
     private final StreamFormat<Q> format;
-    private final @Nullable StreamSourceChannel source;
-    private final MessageSender sender;
+    private final Sender sender;
     private final StreamedCall<Q> call;
 
     private @Nullable GrpcStatus status;
@@ -44,15 +43,12 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
 
     private MessageStream(
             HttpServerExchange exchange,
-            byte @Nullable [] body,
             StreamFormat<Q> format,
-            AnswerLimits limits,
+            Function<MessageStream<Q>, Sender> sender,
             Function<MessageStream<Q>, StreamedCall<Q>> call) {
         this.exchange = exchange;
-        this.body = body;
         this.format = format;
-        this.source = body == null ? exchange.getRequestChannel() : null;
-        this.sender = new MessageSender(exchange, limits, this);
+        this.sender = sender.apply(this);
         this.call = call.apply(this);
     }
 
@@ -68,10 +64,40 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
             StreamFormat<Q> format,
             AnswerLimits limits,
             Function<MessageStream<Q>, StreamedCall<Q>> call) {
-        MessageStream<Q> stream = new MessageStream<>(exchange, body, format, limits, call);
-        LastingAnswers.add(exchange, stream::stop);
-        stream.sender.start();
-        stream.execute(stream::begin);
+        MessageStream<Q> stream =
+                new MessageStream<>(exchange, format, source -> new MessageSender(exchange, limits, source), call);
+        if (body == null) {
+            StreamSourceChannel source = exchange.getRequestChannel();
+            stream.start();
+            stream.execute(() -> stream.listen(source));
+        } else {
+            stream.start();
+            stream.execute(() -> stream.receiveAll(body));
+        }
+    }
+
+    /**
+     * Begins a call over a WebSocket. Any thread.
+     *
+     * @param maxBytes how long a message of the client may be
+     */
+    static <Q extends Message> void startWebSocket(
+            HttpServerExchange exchange,
+            int maxBytes,
+            StreamFormat<Q> format,
+            AnswerLimits limits,
+            Function<MessageStream<Q>, StreamedCall<Q>> call) {
+        new MessageStream<>(
+                        exchange,
+                        format,
+                        stream -> new WebSocketSender(exchange, limits, stream, maxBytes, stream::receive),
+                        call)
+                .start();
+    }
+
+    private void start() {
+        LastingAnswers.add(exchange, this::stop);
+        sender.start();
     }
 
     /** Runs a task on the call's thread. If it fails, the call ends with that failure. */
@@ -111,24 +137,32 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
         return IoThreads.after(exchange.getIoThread(), time, task);
     }
 
-    private void begin() {
-        if (source != null) {
-            source.getReadSetter().set(readable -> read());
-            source.resumeReads();
-        }
-        read();
+    private void receiveAll(byte[] body) {
+        format.decode(ByteBuffer.wrap(body)).forEach(call::received);
+        call.halfClosed();
     }
 
-    private void read() {
+    private void listen(StreamSourceChannel source) {
+        source.getReadSetter().set(this::read);
+        source.resumeReads();
+        read(source);
+    }
+
+    private void read(StreamSourceChannel from) {
+        ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
         try {
-            if (source == null) {
-                format.decode(ByteBuffer.wrap(Objects.requireNonNull(body))).forEach(call::received);
-                call.halfClosed();
-            } else {
-                read(source);
+            while (!isClosed) {
+                int count = from.read(buffer.clear());
+                if (count < 0) {
+                    from.suspendReads();
+                    call.halfClosed();
+                    return;
+                } else if (count == 0) {
+                    return;
+                } else if (status == null) {
+                    format.decode(buffer.flip()).forEach(call::received);
+                }
             }
-        } catch (StatusException e) {
-            end(e.status());
         } catch (IOException e) {
             LOG.debug("a client has left", e);
             sender.cutOff();
@@ -137,19 +171,14 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
         }
     }
 
-    private void read(StreamSourceChannel from) throws IOException {
-        ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
-        while (!isClosed) {
-            int count = from.read(buffer.clear());
-            if (count < 0) {
-                from.suspendReads();
-                call.halfClosed();
-                return;
-            } else if (count == 0) {
-                return;
-            } else if (status == null) {
-                format.decode(buffer.flip()).forEach(call::received);
+    /** Takes a message of a WebSocket. */
+    private void receive(ByteBuffer message) {
+        try {
+            if (status == null && !isClosed) {
+                format.decode(message).forEach(call::received);
             }
+        } catch (RuntimeException e) {
+            end(EtcdErrors.status(e, true));
         }
     }
 

@@ -1,0 +1,20 @@
+package io.trivet.server.http.connection;
+
+import io.undertow.server.HttpServerExchange;
+
+/** The end of a request: that of its answer, or that of its connection if the request has made it a WebSocket. */
+public final class RequestEnd {
+    private RequestEnd() {}
+
+    /** Runs a task once, when a request ends. The task must not block or throw. */
+    public static void then(HttpServerExchange exchange, Runnable task) {
+        exchange.addExchangeCompleteListener((done, next) -> {
+            if (done.isUpgrade() && done.getConnection().isOpen()) {
+                done.getConnection().addCloseListener(closed -> task.run());
+            } else {
+                task.run();
+            }
+            next.proceed();
+        });
+    }
+}

@@ -1,0 +1,150 @@
+package io.trivet.server.http.connection;
+
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.transport.IoThreads;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.websockets.core.WebSocketCallback;
+import io.undertow.websockets.core.WebSocketChannel;
+import io.undertow.websockets.core.WebSockets;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
+
+/**
+ * Makes a request's connection a WebSocket, and sends each line of a source as one frame of text, without its line break. Of what the client
+ * has not read yet it holds one message; {@link WriteTimeout} ends a client that reads nothing. Runs on the connection's I/O thread.
+ */
+public final class WebSocketSender implements Sender, WebSocketCallback<Void> {
+    private static final Logger LOG = LoggerFactory.getLogger(WebSocketSender.class);
+
+    /** How long a client may take to close its side once the WebSocket is closed. */
+    private static final Duration FAREWELL = Duration.ofSeconds(1);
+
+    private final HttpServerExchange exchange;
+    private final AnswerLimits limits;
+    private final MessageSender.Source source;
+    private final WebSocketReceiver receiver;
+    private final AtomicBoolean isAwake = new AtomicBoolean();
+
+    /** Null until the handshake is over. */
+    private @Nullable WebSocketChannel channel;
+
+    /** The memory of a long message. */
+    private TransferMemory.@Nullable Share share;
+
+    private boolean isSending;
+    private boolean isClosed;
+
+    /**
+     * @param exchange for which {@link WebSocketHandshake#isAsked} holds
+     * @param maxBytes how long a message of the client may be; a longer one ends the connection
+     * @param received takes each message of the client, and must not block
+     */
+    public WebSocketSender(
+            HttpServerExchange exchange,
+            AnswerLimits limits,
+            MessageSender.Source source,
+            int maxBytes,
+            Consumer<ByteBuffer> received) {
+        this.exchange = exchange;
+        this.limits = limits;
+        this.source = source;
+        this.receiver = new WebSocketReceiver(maxBytes, received, () -> cutOffAfter(FAREWELL));
+    }
+
+    @Override
+    public void start() {
+        RequestEnd.then(exchange, () -> execute(this::close));
+        execute(() -> WebSocketHandshake.answer(exchange, opened -> {
+            channel = opened;
+            opened.getReceiveSetter().set(receiver);
+            opened.resumeReceives();
+            wake();
+        }));
+    }
+
+    private void execute(Runnable task) {
+        Threads.execute(exchange.getIoThread(), task);
+    }
+
+    @Override
+    public void wake() {
+        if (isAwake.compareAndSet(false, true)) {
+            execute(() -> {
+                isAwake.set(false);
+                send();
+            });
+        }
+    }
+
+    @Override
+    public boolean reserve(int bytes) {
+        if (bytes <= MessageSender.SHORT_BYTES) {
+            return true;
+        }
+        share = limits.unread().tryTake(bytes, () -> execute(this::cutOff));
+        return share != null;
+    }
+
+    /** Sends one message. Before the next one it is the turn of the thread's other connections. */
+    private void send() {
+        if (channel == null || channel.isCloseFrameSent() || isSending || isClosed) {
+            return;
+        }
+        try {
+            byte[] line = source.hasEnded() ? null : source.next();
+            if (line != null && line.length > 0) {
+                isSending = true;
+                WebSockets.sendText(ByteBuffer.wrap(line, 0, line.length - 1), channel, this);
+            } else if (source.hasEnded()) {
+                channel.sendClose(); // without a code, which Vitastor would take for a message
+                cutOffAfter(FAREWELL);
+            }
+        } catch (IOException | RuntimeException e) {
+            onError(channel, null, e);
+        }
+    }
+
+    /** The socket has taken the message. */
+    @Override
+    public void complete(WebSocketChannel to, @Nullable Void ignored) {
+        isSending = false;
+        giveBack();
+        wake();
+    }
+
+    @Override
+    public void onError(WebSocketChannel to, @Nullable Void ignored, Throwable failure) {
+        LOG.debug("a WebSocket was cut off", failure);
+        cutOff();
+    }
+
+    private void giveBack() {
+        if (share != null) {
+            share.giveBack();
+            share = null;
+        }
+    }
+
+    @Override
+    public void cutOffAfter(Duration time) {
+        IoThreads.after(exchange.getIoThread(), time, this::cutOff);
+    }
+
+    @Override
+    public void cutOff() {
+        IoUtils.safeClose(channel == null ? exchange.getConnection() : channel);
+    }
+
+    private void close() {
+        isClosed = true;
+        giveBack();
+        source.closed();
+    }
+}

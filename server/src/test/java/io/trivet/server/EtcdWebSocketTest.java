@@ -1,0 +1,252 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.server.RawWebSocket.Frame;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The streams of etcd's gateway over WebSocket. */
+class EtcdWebSocketTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ROOT = "root-token-of-this-test-0123456789";
+    private static final String AS_ROOT = "Authorization: Bearer " + ROOT;
+    private static final String WATCH = "/v3/watch";
+    private static final String LARGE = "x".repeat(1 << 20);
+
+    @TempDir
+    private static Path folder;
+
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = start("node", "limits.max_watches=3", "audit.file=" + folder.resolve("audit.log"));
+    }
+
+    private static TestNode start(String name, String setting, String another) throws Exception {
+        TestNode started = new TestNode(folder.resolve(name), "auth.root_token=" + ROOT, setting, another);
+        started.awaitReady();
+        return started;
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /** However a test's clients have left. */
+    @AfterEach
+    void nothingStays() throws Exception {
+        awaitNoCall(node);
+    }
+
+    private static void awaitNoCall(TestNode of) throws Exception {
+        Eventually.holds(() -> {
+            String metrics =
+                    RawHttp.exchange(of.port(), "GET /metrics HTTP/1.0\r\n\r\n").text();
+            return metrics.contains("\ntrivet_watches 0.0")
+                    && metrics.contains("\ntrivet_http_requests_in_flight 1.0"); // this one
+        });
+    }
+
+    private static String encoded(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static JsonNode call(TestNode of, String method, String path, String body) throws IOException {
+        HttpResponse<String> answer = of.send(method, path, body.replace('\'', '"'), "Authorization", "Bearer " + ROOT);
+        assertTrue(answer.statusCode() < 300, answer.body());
+        return JSON.readTree(answer.body());
+    }
+
+    private static void put(TestNode of, String key, String value) throws IOException {
+        call(of, "POST", "/v3/kv/put", "{'key':'" + encoded(key) + "','value':'" + encoded(value) + "'}");
+    }
+
+    private static String create(String key, int id) {
+        return "{'create_request':{'key':'" + encoded(key) + "','watch_id':" + id + "}}";
+    }
+
+    private static RawWebSocket watch(TestNode of, String key, String header) throws IOException {
+        RawWebSocket client = new RawWebSocket(of.port(), WATCH, header);
+        assertEquals(101, client.status(), client.head());
+        client.send(create(key, 1));
+        assertTrue(isCreated(client.message()));
+        return client;
+    }
+
+    private static boolean isCreated(JsonNode message) {
+        return message.at("/result/created").asBoolean()
+                && !message.at("/result/canceled").asBoolean();
+    }
+
+    private static void assertChange(String value, JsonNode message) {
+        assertEquals(encoded(value), message.at("/result/events/0/kv/value").asText());
+    }
+
+    private static int status(String path, String... headers) throws IOException {
+        try (RawWebSocket client = new RawWebSocket(node.port(), path, headers)) {
+            return client.status();
+        }
+    }
+
+    @Test
+    void when_aClientAddsAndCancelsWatches_then_eachAnswerIsOneFrame() throws Exception {
+        try (RawWebSocket client = watch(node, "first", AS_ROOT)) {
+            assertTrue(client.head().contains("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo="), client.head());
+            client.send(RawWebSocket.BINARY, create("second", 2).replace('\'', '"'));
+            assertTrue(isCreated(client.message()));
+
+            put(node, "second", LARGE);
+            JsonNode change = client.message();
+            assertChange(LARGE, change);
+            assertEquals(2, change.at("/result/watch_id").asInt());
+
+            client.send("{'progress_request':{}}");
+            assertEquals(-1, client.message().at("/result/watch_id").asInt());
+            client.send(RawWebSocket.PING, "there?");
+            assertEquals(new Frame(RawWebSocket.PONG, "there?"), client.next());
+            client.send("{'cancel_request':{'watch_id':2}}");
+            assertTrue(client.message().at("/result/canceled").asBoolean());
+
+            client.send(RawWebSocket.CLOSE, "");
+            assertEquals(RawWebSocket.CLOSE, client.next().type());
+            client.awaitEnd();
+        }
+    }
+
+    @Test
+    void when_aClientLeavesWithoutAWord_then_itsWatchesEnd() throws Exception {
+        watch(node, "closed", AS_ROOT).close();
+        watch(node, "reset", AS_ROOT).reset();
+        awaitNoCall(node);
+    }
+
+    @Test
+    void when_theHandshakeIsNotAllowed_then_itIsRefusedAsAnyRequest() throws Exception {
+        assertEquals(101, status(WATCH, AS_ROOT, "Origin: http://node"));
+        assertEquals(400, status(WATCH, AS_ROOT, "Origin: http://elsewhere.example"));
+        assertEquals(400, status(WATCH), "as etcd answers a call without a user");
+        assertEquals(401, status(WATCH, "Sec-WebSocket-Protocol: Bearer, wrong"));
+        assertEquals(400, status("/v3/auth/disable", AS_ROOT), "it is no stream");
+        assertEquals(400, RawHttp.status(node.port(), "GET " + WATCH + " HTTP/1.0\r\n" + AS_ROOT + "\r\n\r\n"));
+    }
+
+    /** A browser can set no other header. */
+    @Test
+    void when_theTokenIsASubprotocol_then_itAllowsWhatItDoesElsewhere_untilItIsDeleted() throws Exception {
+        JsonNode token =
+                call(node, "POST", "/v1/auth/tokens", "{'name':'page','allow':[{'access':'read','prefix':'own'}]}");
+        String header = "Sec-WebSocket-Protocol: Bearer, " + token.path("token").asText();
+        try (RawWebSocket client = watch(node, "own", header)) {
+            assertTrue(client.head().contains("Sec-WebSocket-Protocol: Bearer\r\n"), client.head());
+            client.send(create("other", 2));
+            assertEquals(
+                    "etcdserver: permission denied",
+                    client.message().at("/result/cancel_reason").asText());
+
+            call(node, "DELETE", "/v1/auth/tokens/" + token.path("id").asText(), "");
+            JsonNode end = client.message();
+            assertTrue(end.has("error"), end::toString);
+            assertEquals(RawWebSocket.CLOSE, client.next().type());
+        }
+    }
+
+    @Test
+    void when_thereAreTooManyWatches_then_noFurtherOneBegins() throws Exception {
+        try (RawWebSocket client = watch(node, "many", AS_ROOT)) {
+            for (int id = 2; id <= 4; id++) {
+                client.send(create("many", id));
+                assertEquals(id <= 3, isCreated(client.message()));
+            }
+        }
+    }
+
+    @Test
+    void when_aMessageIsNoJsonOrTooLong_then_theCallEnds() throws Exception {
+        try (RawWebSocket client = watch(node, "wrong", AS_ROOT)) {
+            client.send("{'create_request':");
+            assertEquals(3, client.message().at("/error/grpc_code").asInt());
+            assertEquals(RawWebSocket.CLOSE, client.next().type());
+            awaitNoCall(node); // although the client does not answer that
+        }
+        for (int type : new int[] {RawWebSocket.TEXT, RawWebSocket.BINARY}) {
+            try (RawWebSocket client = watch(node, "long", AS_ROOT)) {
+                client.send(type, " ".repeat(30_000) + "{}");
+                awaitNoCall(node);
+            }
+        }
+    }
+
+    @Test
+    void when_leasesAreRenewed_then_eachMessageIsAnswered_andTheAuditLogHasTheCall() throws Exception {
+        call(node, "POST", "/v3/lease/grant", "{'ID':7,'TTL':600}");
+        try (RawWebSocket client = new RawWebSocket(node.port(), "/v3/lease/keepalive", AS_ROOT)) {
+            for (int i = 0; i < 2; i++) {
+                client.send("{'ID':7}");
+                assertEquals(600, client.message().at("/result/TTL").asInt());
+            }
+        }
+        Eventually.holds(() -> Files.readString(folder.resolve("audit.log")).contains("/v3/lease/keepalive"));
+    }
+
+    @Test
+    void when_theNodeStops_then_theClientIsToldToAskAnother() throws Exception {
+        try (RawWebSocket client = watch(node, "stop", AS_ROOT)) {
+            node.restart();
+            node.awaitReady();
+            assertEquals(14, client.message().at("/error/grpc_code").asInt());
+            assertEquals(RawWebSocket.CLOSE, client.next().type());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void when_theIdleTimeoutIsOver_then_aQuietWatchGoesOn_andOneThatIsNotReadIsCutOff() throws Exception {
+        try (TestNode impatient = start("impatient", "http.idle_timeout=2s", "http.slow_request=0ms");
+                RawWebSocket client = watch(impatient, "quiet", AS_ROOT)) {
+            try (RawHttp idle = new RawHttp(impatient.port())) {
+                assertTrue(idle.isClosed());
+            }
+            put(impatient, "quiet", "still");
+            assertChange("still", client.message());
+
+            for (int i = 0; i < 16; i++) { // more than sockets hold
+                put(impatient, "quiet", LARGE);
+            }
+            awaitNoCall(impatient);
+        }
+    }
+
+    @Test
+    void when_aClientReadsLate_then_itGetsAllChangesInOrder() throws Exception {
+        try (RawWebSocket client = watch(node, "late", AS_ROOT)) {
+            int changes = 6; // more than sockets hold
+            for (int i = 0; i < changes; i++) {
+                put(node, "late", i + LARGE);
+            }
+            for (int i = 0; i < changes; ) {
+                JsonNode events = client.message().at("/result/events");
+                assertFalse(events.isEmpty());
+                for (JsonNode event : events) {
+                    assertEquals(encoded(i++ + LARGE), event.at("/kv/value").asText());
+                }
+            }
+        }
+    }
+}
