@@ -132,7 +132,7 @@ public final class Node implements AutoCloseable {
         opened(http::stop);
         Store store = opened(openStore(folder.store()));
         StoreMetrics storeMetrics = new StoreMetrics(scheduler, metrics, store);
-        storeMetrics.register();
+        storeMetrics.register(config.limits().maxStoreBytes());
         RaftService raft = opened(startRaft(folder, store, fatal, http::starting, metrics, clients, raftTls));
         storeMetrics.registerAges(raft.log()::timeMillis);
         Retention retention = opened(new Retention(

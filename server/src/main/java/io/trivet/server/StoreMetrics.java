@@ -25,7 +25,8 @@ final class StoreMetrics {
         this.store = store;
     }
 
-    void register() {
+    /** @param maxBytes {@code limits.max_store} */
+    void register(long maxBytes) {
         metrics.gauge("trivet.store.revision", "The store's revision", store, Store::revision);
         metrics.gauge(
                 "trivet.store.compacted.revision", "The oldest revision to be read", store, Store::compactedRevision);
@@ -35,6 +36,15 @@ final class StoreMetrics {
         rowCache("hit", Store::rowCacheHits);
         rowCache("miss", Store::rowCacheMisses);
         figure("trivet.store.tables.bytes", "Table files that make up the present state", StoreFigures::tableBytes);
+        figure(
+                "etcd.mvcc.db.total.size.in.bytes",
+                "Table files that make up the present state",
+                StoreFigures::tableBytes);
+        metrics.gauge(
+                "etcd.server.quota.backend.bytes",
+                "How large the table files may get together",
+                maxBytes,
+                Long::doubleValue);
         figure("trivet.store.compaction.pending.bytes", "To be rewritten by RocksDB", StoreFigures::compactionBytes);
         figure("trivet.store.flushes.running", "Flushes under way", StoreFigures::runningFlushes);
         figure("trivet.store.compactions.running", "Compactions under way", StoreFigures::runningCompactions);

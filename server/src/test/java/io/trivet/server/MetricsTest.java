@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code GET /metrics} of a live node: what it counts, and that docs/metrics.md and the dashboard tell of the same. */
@@ -32,7 +33,8 @@ class MetricsTest {
     private static final Path DOCS = Path.of("..", "docs", "metrics.md");
     private static final Path DASHBOARD = Path.of("..", "conf", "grafana-dashboard.json");
     private static final Path ALERTS = Path.of("..", "conf", "alerts.yaml");
-    private static final Pattern DOCUMENTED = Pattern.compile("^\\| `(trivet_\\w+)` \\| (\\w+) \\|", Pattern.MULTILINE);
+    private static final String OWN = "(?:trivet|etcd|grpc)_\\w+";
+    private static final Pattern DOCUMENTED = Pattern.compile("^\\| `(" + OWN + ")` \\| (\\w+) \\|", Pattern.MULTILINE);
     private static final Pattern TYPE = Pattern.compile("^# TYPE (\\w+) (\\w+)$", Pattern.MULTILINE);
     private static final Pattern SAMPLE = Pattern.compile("^([a-z_][a-z0-9_]*)(\\{.*})? (\\S+)$");
 
@@ -97,6 +99,58 @@ class MetricsTest {
     }
 
     @Test
+    void when_etcdsDashboardAsks_then_itGetsTheFiguresOfThisNode() throws Exception {
+        send("PUT", "/v1/kv/synced", "value");
+        Map<String, Double> samples = samples();
+        assertEquals(1, samples.get("etcd_server_has_leader"));
+        assertEquals(1, samples.get("etcd_server_is_leader"));
+        assertEquals(1, samples.get("etcd_server_leader_changes_seen_total"));
+        assertEquals(0, samples.get("etcd_server_proposals_failed_total"));
+        assertEquals(node.config().limits().maxStoreBytes(), samples.get("etcd_server_quota_backend_bytes"));
+        assertTrue(samples.get("process_open_fds") < samples.get("process_max_fds"));
+        if (OS.LINUX.isCurrentOs()) {
+            assertTrue(samples.get("process_resident_memory_bytes") > 32 << 20, "a JVM takes more");
+        }
+        Map.of(
+                        "etcd_server_proposals_applied_total", "trivet_raft_applied_index",
+                        "etcd_server_proposals_committed_total", "trivet_raft_committed_index",
+                        "etcd_mvcc_db_total_size_in_bytes", "trivet_store_tables_bytes",
+                        "etcd_disk_wal_fsync_duration_seconds_count", "trivet_log_append_seconds_count")
+                .forEach((etcds, ours) -> assertEquals(samples.get(ours), samples.get(etcds), etcds));
+    }
+
+    @Test
+    void when_etcdsApiIsCalled_then_eachCallIsCountedWithItsCode() throws Exception {
+        String range = "grpc_method=\"Range\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"}";
+        String watch = "grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"}";
+        String renew = "grpc_method=\"LeaseKeepAlive\",grpc_service=\"etcdserverpb.Lease\",grpc_type=\"bidi_stream\"}";
+        Map<String, Double> before = samples();
+        assertEquals(0, before.get(handled("OK", watch)), "or the number of open streams has no value");
+        send("POST", "/v3/kv/range", "{\"key\":\"YQ==\"}");
+        send("POST", "/v3/kv/range", "{\"key\":\"YQ==\",\"revision\":99999}");
+        try (RawGrpc client = new RawGrpc(node.port())) {
+            client.begin(RawGrpc.WATCH);
+            client.end(client.begin(RawGrpc.KEEP_ALIVE));
+            awaitOnce(handled("OK", renew));
+            Map<String, Double> open = samples();
+            assertCounted(1, before, open, "grpc_server_started_total{" + watch);
+            assertCounted(0, before, open, handled("Canceled", watch));
+        }
+        awaitOnce(handled("Canceled", watch));
+        awaitOnce(handled("OK", range));
+        awaitOnce(handled("OutOfRange", range));
+        assertCounted(2, before, samples(), "grpc_server_started_total{" + range);
+    }
+
+    private static String handled(String code, String labels) {
+        return "grpc_server_handled_total{grpc_code=\"" + code + "\"," + labels;
+    }
+
+    private static void awaitOnce(String sample) throws Exception {
+        Eventually.holds(() -> samples().getOrDefault(sample, 0.0) == 1);
+    }
+
+    @Test
     void when_metricsAreScraped_then_allAreDocumentedAndNoOthers() throws Exception {
         Map<String, String> documented = new TreeMap<>();
         Matcher row = DOCUMENTED.matcher(Files.readString(DOCS));
@@ -145,7 +199,7 @@ class MetricsTest {
         Matcher type = TYPE.matcher(text);
         while (type.find()) {
             String name = type.group(1);
-            if (name.startsWith("trivet_") && !name.endsWith("_max")) {
+            if (name.matches(OWN) && !name.endsWith("_max")) {
                 families.put(name, type.group(2));
                 assertTrue(text.contains("# HELP " + name + " "), name);
             }

@@ -16,6 +16,7 @@ import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.connection.WebSocketHandshake;
 import io.trivet.server.http.etcd.EtcdApi;
+import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
@@ -76,6 +77,7 @@ final class Dispatcher implements HttpHandler {
     private final @Nullable RequestAudit audit;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final HttpMetrics metrics;
+    private final CallMetrics etcdCalls;
     private final RequestLoad load;
     private volatile String waitsFor = "has not opened its store and log yet";
     private volatile RouteIndex routes;
@@ -103,6 +105,7 @@ final class Dispatcher implements HttpHandler {
         this.responder = responder;
         this.audit = audit;
         this.metrics = new HttpMetrics(metrics, inFlight);
+        this.etcdCalls = new CallMetrics(metrics);
         this.load = load;
         this.routes = new RouteIndex(Routes.whileStarting(() -> waitsFor, scrape, config));
     }
@@ -116,6 +119,11 @@ final class Dispatcher implements HttpHandler {
     void serve(List<Route> all) {
         routes = new RouteIndex(all);
         serves = true;
+    }
+
+    /** Counts the calls of etcd's API, once it knows their paths. */
+    CallMetrics etcdCalls() {
+        return etcdCalls;
     }
 
     /** From now on every new request is answered with 503. */
@@ -155,6 +163,7 @@ final class Dispatcher implements HttpHandler {
                 sendAtOnce(exchange, forBrowser);
                 return;
             }
+            etcdCalls.begins(exchange, path);
             countForRate(exchange, path, false);
             route = route(WebSocketHandshake.isAsked(exchange) && EtcdApi.has(path) ? Route.WEB_SOCKET : method, path);
             if (audit != null) {

@@ -173,7 +173,7 @@ public final class HttpServer {
     public void serve(Services services) {
         authenticator.use(services.tokens());
         List<Route> routes = new ArrayList<>(Routes.of(services, authenticator, load, metrics, config));
-        routes.addAll(Routes.ofEtcd(services, authenticator, config));
+        routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), config));
         serve(routes);
     }
 

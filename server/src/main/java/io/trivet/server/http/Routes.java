@@ -17,6 +17,7 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.TokenHandler;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.VersionCalls;
+import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Json;
@@ -176,11 +177,11 @@ final class Routes {
     }
 
     /** etcd's API, which has a description of its own. */
-    static List<Route> ofEtcd(Services services, Authenticator authenticator, NodeConfig config) {
+    static List<Route> ofEtcd(Services services, Authenticator authenticator, CallMetrics metrics, NodeConfig config) {
         VersionCalls version = new VersionCalls(services.cluster());
         List<Route> routes = new ArrayList<>(
                 List.of(read("/version", Rule.OPEN, version::version), read("/health", Rule.OPEN, version::health)));
-        EtcdApi.methods(services, authenticator, config).forEach(method -> routes.add(route(method)));
+        EtcdApi.methods(services, authenticator, metrics, config).forEach(method -> routes.add(route(method)));
         return routes;
     }
 

@@ -14,9 +14,14 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * The meters of one node. Names have dots here, which Prometheus's do not: the timer {@code trivet.read.stage} becomes
@@ -47,6 +52,13 @@ public final class Metrics implements AutoCloseable {
         Duration.ofSeconds(10)
     };
 
+    /** etcd has these for its disk: 1 ms, and 13 times twice as much. */
+    private static final Duration[] ETCDS_BUCKETS =
+            IntStream.range(0, 14).mapToObj(i -> Duration.ofMillis(1L << i)).toArray(Duration[]::new);
+
+    private static final Path STATUS = Path.of("/proc/self/status");
+    private static final String RESIDENT = "VmRSS:";
+
     /** Micrometer's names for these break Prometheus's rules for names ({@code promtool check metrics}). */
     private static final Set<String> MISNAMED = Set.of("process.cpu.time", "system.cpu.count");
 
@@ -69,6 +81,7 @@ public final class Metrics implements AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         collections.bindTo(registry);
+        addStandardNames();
         gauge(
                 "trivet.build.info",
                 "Always 1; the label is the version of this software",
@@ -76,6 +89,43 @@ public final class Metrics implements AutoCloseable {
                 one -> one,
                 "version",
                 version);
+    }
+
+    /** What Prometheus's own libraries tell of a process, and Micrometer does not, or by other names. */
+    private void addStandardNames() {
+        if (Files.isReadable(STATUS)) {
+            gauge("process.resident.memory.bytes", "Memory that the process has in RAM", STATUS, Metrics::resident);
+        }
+        alias("process.open.fds", "Open files and sockets", "process.files.open");
+        alias("process.max.fds", "The limit of open files and sockets", "process.files.max");
+    }
+
+    private void alias(String name, String description, String ofGauge) {
+        Gauge gauge = registry.find(ofGauge).gauge();
+        if (gauge != null) {
+            gauge(name, description, gauge, Gauge::value);
+        }
+    }
+
+    /** In bytes; NaN when Linux does not tell. */
+    private static double resident(Path status) {
+        try {
+            return Files.readAllLines(status, StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.startsWith(RESIDENT))
+                    .mapToDouble(line -> 1024.0 * Long.parseLong(line.replaceAll("\\D", "")))
+                    .findFirst()
+                    .orElse(Double.NaN);
+        } catch (IOException e) {
+            return Double.NaN;
+        }
+    }
+
+    /** A histogram of durations with the buckets that etcd has for its disk. */
+    public Timer etcdsDiskTimer(String name, String description) {
+        return Timer.builder(name)
+                .description(description)
+                .serviceLevelObjectives(ETCDS_BUCKETS)
+                .register(registry);
     }
 
     /** A histogram of durations. */

@@ -1,5 +1,6 @@
 package io.trivet.server.raft;
 
+import io.micrometer.core.instrument.Counter;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.membership.Cluster;
 import io.trivet.server.raft.membership.Leadership;
@@ -14,8 +15,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Metrics of the leadership, the log and the members' lag. Thread-safe. */
@@ -32,23 +36,23 @@ final class RaftMetrics {
         Leadership leadership = cluster.leadership();
         RaftStatus raftStatus = cluster.raftStatus();
         metrics.gauge("trivet.raft.term", "The term, as far as this node knows", leadership, Leadership::term);
-        metrics.gauge(
-                "trivet.raft.leading", "1 when this node leads", leadership, known -> known.isEstablished() ? 1 : 0);
-        metrics.gauge(
-                "trivet.raft.leader.known",
-                "1 when this node knows a leader",
-                raftStatus,
-                known -> known.leader() == null ? 0 : 1);
-        metrics.gauge(
-                "trivet.raft.applied.index",
+        for (String name : List.of("trivet.raft.leading", "etcd.server.is.leader")) {
+            metrics.gauge(name, "1 when this node leads", leadership, known -> known.isEstablished() ? 1 : 0);
+        }
+        for (String name : List.of("trivet.raft.leader.known", "etcd.server.has.leader")) {
+            metrics.gauge(name, "1 when this node knows a leader", raftStatus, known -> known.leader() == null ? 0 : 1);
+        }
+        index(
+                "applied",
                 "The last log index applied",
                 raftStatus,
                 known -> Math.max(known.appliedIndex(), store.appliedIndex()));
-        metrics.gauge(
-                "trivet.raft.committed.index",
+        index(
+                "committed",
                 "The last log index known to be committed",
                 raftStatus,
                 known -> Math.max(known.committedIndex(), store.appliedIndex()));
+        countLeaders(leadership);
         metrics.gauge(
                 "trivet.log.bytes",
                 "The files of this node's log",
@@ -60,6 +64,26 @@ final class RaftMetrics {
                 storage.snapshots(),
                 Snapshots::lastIndex);
         register(storage.space());
+    }
+
+    /** etcd has its indexes under the names of counters. */
+    private void index(String name, String description, RaftStatus status, ToDoubleFunction<RaftStatus> index) {
+        metrics.gauge("trivet.raft." + name + ".index", description, status, index);
+        metrics.count("etcd.server.proposals." + name, description, status, index);
+    }
+
+    /** A term has one leader at most, so each new term with a leader is a change. */
+    private void countLeaders(Leadership leadership) {
+        Counter changes = metrics.counter("etcd.server.leader.changes.seen", "Leaders that this node has seen");
+        AtomicLong counted = new AtomicLong();
+        Runnable count = () -> {
+            long term = leadership.term();
+            if (counted.getAndAccumulate(term, Math::max) < term) {
+                changes.increment();
+            }
+        };
+        leadership.onSuccession(count);
+        count.run(); // there may be one already
     }
 
     private void register(StorageSpace space) {

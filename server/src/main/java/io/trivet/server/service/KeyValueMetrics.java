@@ -38,6 +38,11 @@ final class KeyValueMetrics {
         }
         behind = refused(metrics, "behind");
         unknown = metrics.counter("trivet.writes.unknown", "Writes that were answered with an unknown outcome");
+        metrics.count(
+                "etcd.server.proposals.failed",
+                "Writes that were proposed, and got no result",
+                unknown,
+                Counter::count);
     }
 
     private static Counter refused(Metrics metrics, String reason) {

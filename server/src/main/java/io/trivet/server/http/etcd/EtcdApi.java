@@ -7,6 +7,7 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.http.connection.WebSocketHandshake;
+import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
@@ -48,13 +49,16 @@ public final class EtcdApi {
 
     private EtcdApi() {}
 
-    public static List<EtcdMethod> methods(Services services, Authenticator authenticator, NodeConfig config) {
+    public static List<EtcdMethod> methods(
+            Services services, Authenticator authenticator, CallMetrics metrics, NodeConfig config) {
         ClusterService cluster = services.cluster();
         EtcdWrites writes = new EtcdWrites(
                 new ClientWrites(services.keys(), services.leases()), () -> cluster.hasLevel(Level.FOURTH_RELEASE));
         AnswerHeaders headers = new AnswerHeaders(cluster.clusterId(), cluster.nodeId(), cluster::term);
-        EtcdMethods methods = new EtcdMethods(new AnswerLimits(
-                services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()));
+        EtcdMethods methods = new EtcdMethods(
+                new AnswerLimits(
+                        services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()),
+                metrics);
         new KvCalls(services, writes, headers).addTo(methods, config.limits());
         new WatchCalls(services, headers, leaderPatience(config.raft())).addTo(methods, config.limits());
         new LeaseCalls(services, writes, headers).addTo(methods);
@@ -88,6 +92,7 @@ public final class EtcdApi {
         return (failure, write) -> {
             GrpcStatus status = EtcdErrors.status(failure, credentials(exchange) != null);
             exchange.putAttachment(REFUSAL, isLate(failure) ? LATE : EtcdErrors.httpStatus(status));
+            CallMetrics.endsWith(exchange, status);
             if (isGrpc(path)) {
                 return status.equals(EtcdErrors.NO_LEADER) && LeaderlessCall.is(exchange)
                         ? new Response(200, Map.of(), null, new Body.Pushed(LeaderlessCall::sendOn))

@@ -27,6 +27,7 @@ public final class WriteMetrics {
     private final Timer replicated;
     private final Timer applied;
     private final Timer log;
+    private final Timer etcdsLog;
     private final DistributionSummary logEntries;
     private final DistributionSummary entryWrites;
     private final Timer apply;
@@ -41,6 +42,7 @@ public final class WriteMetrics {
         replicated = metrics.timer(STAGE, STAGE_IS, "stage", "replicated");
         applied = metrics.timer(STAGE, STAGE_IS, "stage", "applied");
         log = metrics.timer("trivet.log.append", "Synced writes to this node's log");
+        etcdsLog = metrics.etcdsDiskTimer("etcd.disk.wal.fsync.duration", "Synced writes to this node's log");
         logEntries = metrics.sizes("trivet.log.append.entries", "Entries in each synced write to the log");
         entryWrites = metrics.sizes("trivet.log.entry.writes", "Writes in each log entry that this node proposed");
         apply = metrics.timer("trivet.apply", "Writes of committed entries to the store");
@@ -65,6 +67,7 @@ public final class WriteMetrics {
      */
     void appended(long firstIndex, int entries, long begun, long ended) {
         log.record(ended - begun, TimeUnit.NANOSECONDS);
+        etcdsLog.record(ended - begun, TimeUnit.NANOSECONDS);
         logEntries.record(entries);
         int next = (newest + 1) % REMEMBERED;
         appends.set(next, new Append(firstIndex, firstIndex + entries - 1, begun, ended));

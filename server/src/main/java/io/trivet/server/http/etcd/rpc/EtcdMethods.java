@@ -57,11 +57,13 @@ public final class EtcdMethods {
     public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
 
     private final AnswerLimits streams;
+    private final CallMetrics metrics;
     private final List<EtcdMethod> all = new ArrayList<>();
 
     /** @param streams for calls that last */
-    public EtcdMethods(AnswerLimits streams) {
+    public EtcdMethods(AnswerLimits streams, CallMetrics metrics) {
         this.streams = streams;
+        this.metrics = metrics;
     }
 
     public List<EtcdMethod> all() {
@@ -192,12 +194,14 @@ public final class EtcdMethods {
     private void addGrpc(Signature signature, int maxBody, EtcdMethod.Endpoint endpoint) {
         String path = "/" + signature.name();
         all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
+        metrics.add(path, signature.name());
     }
 
     private void addGateway(Signature signature, EtcdMethod.Endpoint endpoint) {
         int maxBody = GATEWAY_FACTOR * signature.maxBytes();
         for (String path : signature.gateway()) {
             all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
+            metrics.add(path, signature.name());
         }
     }
 

@@ -96,6 +96,7 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
     }
 
     private void start() {
+        CallMetrics.streams(exchange);
         LastingAnswers.add(exchange, this::stop);
         sender.start();
     }
@@ -197,6 +198,7 @@ public final class MessageStream<Q extends Message> implements MessageSender.Sou
             return null;
         }
         hasEnded = true;
+        CallMetrics.endsWith(exchange, status);
         return format.end(exchange, status);
     }
 

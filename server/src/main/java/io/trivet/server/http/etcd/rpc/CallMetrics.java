@@ -1,0 +1,108 @@
+package io.trivet.server.http.etcd.rpc;
+
+import io.micrometer.core.instrument.Counter;
+import io.trivet.server.http.connection.RequestEnd;
+import io.trivet.server.metrics.Metrics;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.AttachmentKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Counts the calls of etcd's API by method and code, with the names and labels that etcd has. Those of the gateway count too. Thread-safe. */
+public final class CallMetrics {
+    private static final AttachmentKey<String> CODE = AttachmentKey.create(String.class);
+
+    private static final String UNARY = "unary";
+
+    /** The type of each method that is not unary. */
+    private static final Map<String, String> STREAMS = Map.of(
+            "etcdserverpb.Watch/Watch", "bidi_stream",
+            "etcdserverpb.Lease/LeaseKeepAlive", "bidi_stream",
+            "etcdserverpb.KV/RangeStream", "server_stream",
+            "v3electionpb.Election/Observe", "server_stream");
+
+    private static final String OK = "OK";
+    private static final String CANCELED = "Canceled";
+
+    private final Metrics metrics;
+    private final Map<String, Method> byPath = new ConcurrentHashMap<>();
+
+    public CallMetrics(Metrics metrics) {
+        this.metrics = metrics;
+    }
+
+    /**
+     * Counts the calls at a path from now on.
+     *
+     * @param name as in {@code etcdserverpb.KV/Range}
+     */
+    void add(String path, String name) {
+        byPath.put(path, new Method(name));
+    }
+
+    /** Must be called when a request has come. Ignores those of other APIs. */
+    public void begins(HttpServerExchange exchange, String path) {
+        Method method = byPath.get(path);
+        if (method != null) {
+            method.started.increment();
+            RequestEnd.then(exchange, () -> method.handled(code(exchange)).increment());
+        }
+    }
+
+    /** Must be called when a call fails, and when this node ends a stream. */
+    public static void endsWith(HttpServerExchange exchange, GrpcStatus status) {
+        exchange.putAttachment(CODE, label(status.code()));
+    }
+
+    /** Must be called when a stream begins: unless this node ends it, its client has cancelled it. */
+    static void streams(HttpServerExchange exchange) {
+        exchange.putAttachment(CODE, CANCELED);
+    }
+
+    private static String code(HttpServerExchange exchange) {
+        String code = exchange.getAttachment(CODE);
+        if (code != null) {
+            return code;
+        }
+        return exchange.getStatusCode() == 200 ? OK : CANCELED; // the client has left before the answer
+    }
+
+    /** As Go writes a code, such as {@code OutOfRange}. */
+    private static String label(GrpcStatus.Code code) {
+        return code == GrpcStatus.Code.OK
+                ? OK
+                : Arrays.stream(code.name().split("_", -1))
+                        .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining());
+    }
+
+    private final class Method {
+        private final List<String> labels;
+        private final Counter started;
+        private final Map<String, Counter> handled = new ConcurrentHashMap<>();
+
+        Method(String name) {
+            String[] parts = name.split("/", -1);
+            labels = List.of(
+                    "grpc_type", STREAMS.getOrDefault(name, UNARY), "grpc_service", parts[0], "grpc_method", parts[1]);
+            started = metrics.counter(
+                    "grpc.server.started", "Calls of etcd's API that have begun", labels.toArray(String[]::new));
+            handled(OK); // dashboards subtract it from the other, and show nothing while it is missing
+        }
+
+        Counter handled(String code) {
+            return handled.computeIfAbsent(
+                    code,
+                    first -> metrics.counter(
+                            "grpc.server.handled",
+                            "Calls of etcd's API that have ended",
+                            Stream.concat(labels.stream(), Stream.of("grpc_code", code))
+                                    .toArray(String[]::new)));
+        }
+    }
+}
