@@ -165,7 +165,7 @@ final class Dispatcher implements HttpHandler {
             }
             etcdCalls.begins(exchange, path);
             countForRate(exchange, path, false);
-            route = route(WebSocketHandshake.isAsked(exchange) && EtcdApi.has(path) ? Route.WEB_SOCKET : method, path);
+            route = route(exchange, method, path);
             if (audit != null) {
                 audit.admit(exchange, path, route.write());
             }
@@ -404,9 +404,10 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    private Route route(String method, String path) {
+    private Route route(HttpServerExchange exchange, String method, String path) {
         boolean starting = !serves;
-        Route route = routes.find(method, path);
+        Route webSocket = WebSocketHandshake.isAsked(exchange) ? routes.webSocket(path) : null;
+        Route route = webSocket == null ? routes.find(method, path) : webSocket;
         if (route != null) {
             return route;
         }

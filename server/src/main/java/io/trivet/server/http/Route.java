@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of {@link Routes}: a {@link #read}, a {@link #write} or an {@link #action}, and then what else the call accepts.
  *
- * @param methods the HTTP methods; HEAD is GET without the body
+ * @param methods the HTTP methods; HEAD is GET without the body. None for a WebSocket
  * @param path the path, or its beginning when it ends with {@code {key}}
  * @param rule what a token must allow for the call
  * @param parameters the query parameters that the call accepts
@@ -28,9 +28,6 @@ record Route(
         @Nullable Set<WriteHeader> headers,
         boolean write,
         Endpoint endpoint) {
-    /** Stands for the method of a GET that opens a WebSocket. */
-    static final String WEB_SOCKET = "WebSocket";
-
     private static final String KEY = "{key}";
 
     /** For a short body, or none. */
@@ -49,6 +46,11 @@ record Route(
     /** A call that does something, but writes nothing. */
     static Route action(String method, String path, Rule rule, Endpoint endpoint) {
         return new Route(Set.of(method), path, rule, Set.of("timeout"), SMALL, Set.of(), false, endpoint);
+    }
+
+    /** The same call as a WebSocket. */
+    Route overWebSocket() {
+        return methods(new String[0]);
     }
 
     Route methods(String... names) {

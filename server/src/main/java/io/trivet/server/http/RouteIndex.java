@@ -14,17 +14,27 @@ import org.jspecify.annotations.Nullable;
 final class RouteIndex {
     private final Map<String, List<Route>> byPath = new HashMap<>();
 
+    /** Those that open a WebSocket. They have no method, so no other request finds them. */
+    private final Map<String, Route> webSockets = new HashMap<>();
+
     /** Those whose path ends with a key. */
     private final List<Route> withKey = new ArrayList<>();
 
     RouteIndex(List<Route> routes) {
         for (Route route : routes) {
-            if (route.hasKey()) {
+            if (route.methods().isEmpty()) {
+                webSockets.put(route.path(), route);
+            } else if (route.hasKey()) {
                 withKey.add(route);
             } else {
                 byPath.computeIfAbsent(route.path(), path -> new ArrayList<>()).add(route);
             }
         }
+    }
+
+    /** The route for the handshake of a WebSocket; null when there is none at that path. */
+    @Nullable Route webSocket(String path) {
+        return webSockets.get(path);
     }
 
     /**

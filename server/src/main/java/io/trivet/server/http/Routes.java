@@ -187,11 +187,11 @@ final class Routes {
 
     private static Route route(EtcdMethod method) {
         Endpoint endpoint = method.endpoint()::handle;
-        String verb = method.isWebSocket() ? Route.WEB_SOCKET : "POST";
         Route call = method.isWrite()
-                ? write(verb, method.path(), method.rule(), endpoint)
-                : action(verb, method.path(), method.rule(), endpoint);
-        return call.query()
+                ? write("POST", method.path(), method.rule(), endpoint)
+                : action("POST", method.path(), method.rule(), endpoint);
+        return (method.isWebSocket() ? call.overWebSocket() : call)
+                .query()
                 .ignoringHeaders() // as etcd does
                 .body(BodyLimit.of(method.maxBody()));
     }
