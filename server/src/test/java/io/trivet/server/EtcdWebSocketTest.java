@@ -138,6 +138,27 @@ class EtcdWebSocketTest {
     }
 
     @Test
+    void when_aRequestIsNoHandshake_then_itIsRefusedWhateverItsMethod() throws Exception {
+        for (String method : new String[] {"GET", "WebSocket"}) {
+            String request =
+                    method + " " + WATCH + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" + AS_ROOT + "\r\n\r\n";
+            RawHttp.Answer answer = RawHttp.exchange(node.port(), request);
+            assertTrue(answer.status() >= 400 && answer.text().contains("POST"), answer::text);
+        }
+    }
+
+    @Test
+    void when_aWebSocketHasManyWatches_then_theyKeepOneConnection() throws Exception {
+        try (TestNode small = start("few", "http.max_connections=5", "limits.max_watches=100");
+                RawWebSocket client = watch(small, "k", AS_ROOT)) {
+            for (int id = 2; id < 10; id++) {
+                client.send(create("k", id));
+                assertTrue(isCreated(client.message()));
+            }
+        }
+    }
+
+    @Test
     void when_theHandshakeIsNotAllowed_then_itIsRefusedAsAnyRequest() throws Exception {
         assertEquals(101, status(WATCH, AS_ROOT, "Origin: http://node"));
         assertEquals(400, status(WATCH, AS_ROOT, "Origin: http://elsewhere.example"));

@@ -56,7 +56,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         request.authorization().require(Access.READ, keys);
         WatchRequest changes =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), keys), Start.NOW, 0, false, Long.MAX_VALUE);
-        watches.openHere(changes, WatchCalls.watcher(request, keys), null, watches.here(request.executor()))
+        watches.openHere(changes, WatchCalls.watcher(request, keys, true), null, watches.here(request.executor()))
                 .whenComplete((opened, failure) -> stream.execute(() -> begin(opened, failure)));
     }
 

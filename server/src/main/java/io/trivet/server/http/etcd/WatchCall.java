@@ -158,7 +158,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         }
         var wanted = new io.trivet.server.service.watch.WatchRequest(
                 WatchedKeys.of(range), first == 0 ? Start.NOW : Start.AT_ANY, first, false, Long.MAX_VALUE);
-        return service.openHere(wanted, WatchCalls.watcher(now, range), patience, here);
+        return service.openHere(wanted, WatchCalls.watcher(now, range, watches.isEmpty()), patience, here);
     }
 
     private long newId(WatchCreateRequest asked) {
@@ -241,9 +241,17 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         }
     }
 
+    private boolean hasToken() {
+        return !request.authorization().caller().token().isEmpty();
+    }
+
     private GrpcStatus status(Throwable failure) {
-        return EtcdErrors.status(
-                failure, !request.authorization().caller().token().isEmpty());
+        return EtcdErrors.status(failure, hasToken());
+    }
+
+    /** Whether the call goes on after its client has lost a watch. One without a token may have others from before it needed one. */
+    private boolean mayGoOn() {
+        return hasToken() ? !request.authorization().hasEnded() : !watches.isEmpty();
     }
 
     private static Failure.@Nullable Compacted compacted(Throwable failure) {
@@ -352,7 +360,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             Failure.Compacted past = compacted(e);
             if (past != null) {
                 return WatchEvents.compacted(events.id(), headers.at(service.revision()), past.compactedRevision());
-            } else if (ErrorAnswers.isRefusal(e) && !request.authorization().hasEnded()) {
+            } else if (ErrorAnswers.isRefusal(e) && mayGoOn()) {
                 return cancelled(events, EtcdErrors.PERMISSION_DENIED.text());
             }
             stream.end(EtcdErrors.forNextNode(status(e)));

@@ -37,9 +37,13 @@ final class WatchCalls {
                 (request, stream) -> new WatchCall(request, services, headers, stream, leaderPatience));
     }
 
-    /** The client of a watch that begins now, and goes on for as long as the client may read its keys. */
-    static Watcher watcher(Request request, KeyRange keys) {
+    /**
+     * The client of a watch that begins now, and goes on for as long as the client may read its keys.
+     *
+     * @param isFirst whether its stream has no other watch, with which it would share the connection
+     */
+    static Watcher watcher(Request request, KeyRange keys, boolean isFirst) {
         Authorization lasting = request.authorization().lasting();
-        return new Watcher(() -> lasting.mayStillRead(keys), request.ownsConnection());
+        return new Watcher(() -> lasting.mayStillRead(keys), isFirst && request.ownsConnection());
     }
 }
