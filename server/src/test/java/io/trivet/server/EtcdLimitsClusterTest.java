@@ -57,9 +57,7 @@ class EtcdLimitsClusterTest {
 
     @Test
     void when_aNodeHasNoRoomForAWatch_then_theClientIsSentToTheNextNode() throws Exception {
-        WatchRequest watch = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("watched")))
-                .build();
+        WatchRequest watch = watch("watched");
         try (RawGrpc client = new RawGrpc(cluster.port(0))) {
             int call = client.begin(RawGrpc.WATCH);
             for (int i = 0; i < MAX_WATCHES; i++) { // more than the node has connections
@@ -84,26 +82,44 @@ class EtcdLimitsClusterTest {
 
     @Test
     void when_leadersChangeAndRecordsAreWrittenDuringALargeDeletion_then_exactlyTheOldOnesGo() throws Exception {
+        int attempt = 0;
+        while (!disturbDeletion("busy" + attempt + "/")) {
+            assertTrue(++attempt < 5, "each deletion has ended before it was disturbed");
+        }
+    }
+
+    /** Returns whether the deletion was still under way behind the writes and a change of the leader. */
+    private static boolean disturbDeletion(String prefix) throws Exception {
         try (RawGrpc client = new RawGrpc(cluster.port(1));
                 RawGrpc other = new RawGrpc(cluster.port(2))) {
-            fill(client, "busy/");
-            int call = delete(client, "busy/", "1M");
-            Eventually.holds(() -> !keys(other, "busy/", 1).contains("busy/" + FIRST));
+            fill(client, prefix);
+            int watch = other.begin(RawGrpc.WATCH);
+            other.send(watch, watch(prefix + FIRST));
+            other.next(watch);
+            int call = delete(client, prefix, "1M");
+            other.next(watch);
 
-            Set<String> written = new TreeSet<>(List.of("busy/" + FIRST));
-            IntStream.range(0, 300).forEach(i -> written.add("busy/" + (FIRST + RECORDS - 7 * i) + "+"));
+            Set<String> written = new TreeSet<>(List.of(prefix + FIRST));
+            IntStream.range(0, 300).forEach(i -> written.add(prefix + (FIRST + RECORDS - 7 * i) + "+"));
             transact(other, List.copyOf(written));
-            for (int i = 0; i < TestCluster.MEMBERS; i++) {
+            for (int i = 0; i < 2; i++) { // one of them does not lead
                 cluster.ask(i, "POST", "/v1/cluster/leader", "{\"to\":\"n" + i + "\"}");
-                String key = "busy/" + (FIRST + RECORDS / 2) + "+" + i;
-                other.call(RawGrpc.PUT, put(key), PutResponse.parser());
-                written.add(key);
             }
+            String last = prefix + (FIRST + RECORDS / 2) + "+";
+            written.add(last);
+            PutResponse disturbed = other.call(RawGrpc.PUT, put(last), PutResponse.parser());
 
-            assertEquals(
-                    RECORDS, client.next(call).as(DeleteRangeResponse.parser()).getDeleted());
-            assertEquals(written, keys(other, "busy/", 1_000));
+            DeleteRangeResponse deleted = client.next(call).as(DeleteRangeResponse.parser());
+            assertEquals(RECORDS, deleted.getDeleted());
+            assertEquals(written, keys(other, prefix, 1_000));
+            return deleted.getHeader().getRevision() > disturbed.getHeader().getRevision();
         }
+    }
+
+    private static WatchRequest watch(String key) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes(key)))
+                .build();
     }
 
     /** Each change is a log entry, and so is each attempt that another change has overtaken. */

@@ -60,9 +60,6 @@ public final class StepwiseDeletion {
     private final long begunAt;
     private final CompletableFuture<Outcome.Ended> result = new CompletableFuture<>();
 
-    /** How many records fit into a revision. */
-    private int limit = MAX_RECORDS;
-
     private long revision;
     private long deleted;
 
@@ -85,7 +82,7 @@ public final class StepwiseDeletion {
 
     /** Completes with the last revision and how many records there were. Called once. */
     public CompletableFuture<Outcome.Ended> run() {
-        step(range, limit);
+        step(range, MAX_RECORDS);
         return result;
     }
 
@@ -99,14 +96,15 @@ public final class StepwiseDeletion {
                 rest, 0, false, ListRequest.Detail.WITHOUT_VALUE, ListRequest.Folding.NONE, records, MAX_KEY_BYTES);
         ReadOptions newest = ReadOptions.linearizable(request.timeout());
         persistently(() -> services.lists().list(keys, newest, request.executor()))
-                .thenCompose(list -> delete(rest, list.page()))
+                .thenCompose(list -> delete(rest, list.page(), Math.min(MAX_RECORDS, 2 * records)))
                 .exceptionally(this::fail);
     }
 
-    private CompletableFuture<Void> delete(KeyRange rest, ListResult.Page page) {
+    /** @param more how many records the next step takes if this one succeeds */
+    private CompletableFuture<Void> delete(KeyRange rest, ListResult.Page page, int more) {
         List<KeyRange> runs = runs(page);
         if (runs.isEmpty()) {
-            step(page.rest(), limit);
+            step(page.rest(), more);
             return CompletableFuture.completedFuture(null);
         }
         KeyRange behind = runs.size() < MAX_RUNS
@@ -115,10 +113,9 @@ public final class StepwiseDeletion {
         int fewer = Math.max(1, page.entries().size() / SHRINK);
         return write(runs).thenAccept(outcome -> {
             if (isTooLarge(outcome) && page.entries().size() > 1) {
-                limit = fewer;
                 step(rest, fewer);
             } else if (count((Outcome.Transacted) ClientWrites.done(outcome))) {
-                step(behind, limit);
+                step(behind, more);
             } else {
                 step(rest.from(runs.get(0).start()), fewer);
             }
