@@ -18,7 +18,7 @@ final class DownloadGate {
     /** The disk, as {@link StorageSpace#downloadShortage} describes it. */
     @FunctionalInterface
     interface Space {
-        String downloadShortage(long bytes, int files);
+        String downloadShortage(Loading loading, int files);
     }
 
     /** The download does not fit. */
@@ -55,7 +55,7 @@ final class DownloadGate {
      * @param files how many of its files have not arrived as a whole
      */
     void requireSpace(Loading loading, int files) throws NoSpaceException {
-        String shortage = space.downloadShortage(loading.totalBytes() - loading.loadedBytes(), files);
+        String shortage = space.downloadShortage(loading, files);
         boolean waited = !refusal().shortage().isEmpty();
         if (shortage.isEmpty()) {
             last = Refusal.NONE;

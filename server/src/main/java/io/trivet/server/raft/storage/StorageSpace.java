@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.folder.DownloadFolder;
 import io.trivet.server.folder.Inodes;
+import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.io.File;
@@ -182,12 +183,13 @@ public final class StorageSpace implements AutoCloseable {
      * Why the rest of a leader's snapshot does not fit, and what to do about it; empty when it fits. It has to leave so
      * much free that it causes no {@link #shortage}, and that the node can load it.
      *
-     * @param bytes how many are missing
      * @param files how many are missing
      */
-    String downloadShortage(long bytes, int files) {
+    String downloadShortage(Loading loading, int files) {
+        long bytes = loading.totalBytes() - loading.loadedBytes();
+        long storeBytes = Math.max(store.figures().tableBytes(), loading.totalBytes());
         long free = freeBytes();
-        long kept = Math.max(reserveBeside(store.figures().tableBytes()), DownloadFolder.START_BYTES);
+        long kept = Math.max(reserveBeside(storeBytes), DownloadFolder.START_BYTES);
         long needed = kept + kept / MARGIN;
         Inodes counted = inodes.last();
         if (free - bytes < needed) {

@@ -67,8 +67,9 @@ class SnapshotDownloadTest {
     private long freeBytes = UNLIMITED;
     private Runnable whileSending = () -> {};
     private long appliedIndex;
-    private final DownloadGate gate =
-            new DownloadGate((bytes, files) -> bytes > freeBytes ? "full" : "", () -> appliedIndex);
+    private final DownloadGate gate = new DownloadGate(
+            (loading, files) -> loading.totalBytes() - loading.loadedBytes() > freeBytes ? "full" : "",
+            () -> appliedIndex);
     private PartialSnapshot partial;
     private SnapshotFolders follower;
 
