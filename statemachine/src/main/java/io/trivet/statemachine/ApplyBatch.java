@@ -386,6 +386,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         Meta.putState(batch, state);
         leases.write(batch);
         // Before the rows: a reader that sees them must find out that its token has ended before they were written.
+        // One that gains a permission may see the rows from before for a moment, which it may read as an earlier
+        // revision anyway.
         progress.publish(tokens.all());
         progress.announce(state.revision());
         latest.write(batch, changed.values());

@@ -39,7 +39,7 @@ public final class Passwords implements AutoCloseable {
     private static final int MAX_QUEUED = 200;
     private static final int MAX_REMEMBERED = 10_000;
 
-    /** For names that no user has, so that the time of an answer does not tell which exist. */
+    /** For names that no user has, so that an answer takes as long as for one that exists. */
     private static final Login NOBODY = new Login(new byte[SALT_BYTES], ROUNDS, List.of());
 
     /** The other processors are for the clients that have logged in. */

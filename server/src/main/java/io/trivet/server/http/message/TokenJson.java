@@ -86,7 +86,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
     /**
      * A token without its secret.
      *
-     * @param allow see {@link Accounts#allow}
+     * @param allow see {@link Accounts#permissions}
      * @param leftMillis how long it lasts on
      */
     public static ObjectNode of(Token token, List<Permission> allow, long leftMillis) {
