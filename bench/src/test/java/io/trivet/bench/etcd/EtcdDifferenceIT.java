@@ -1,8 +1,8 @@
 package io.trivet.bench.etcd;
 
-import java.util.function.Consumer;
 import io.trivet.torture.workload.Seed;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

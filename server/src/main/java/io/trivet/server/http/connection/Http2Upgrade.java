@@ -23,9 +23,8 @@ public final class Http2Upgrade implements HttpHandler {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        if (exchange.isRequestComplete()
-                && exchange.getRequestHeaders().contains(Headers.UPGRADE)
-                && !WebSocketHandshake.isAsked(exchange)) {
+        String protocol = exchange.getRequestHeaders().getFirst(Headers.UPGRADE);
+        if (exchange.isRequestComplete() && protocol != null && !protocol.equalsIgnoreCase("websocket")) {
             Http2Source client = ClientConnection.awaitHttp2(exchange);
             new Http2UpgradeHandler(request -> handle(request, client)).handleRequest(exchange);
         } else {

@@ -20,7 +20,7 @@ import org.xnio.channels.StreamSinkChannel;
  */
 public final class MessageSender implements Sender {
     /** Shorter messages are sent together, up to so many bytes, and do not count as unread. */
-    static final int SHORT_BYTES = 4096;
+    public static final int SHORT_BYTES = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 

@@ -59,7 +59,7 @@ public record MemberStatus(
 
     /**
      * Whether it needs a snapshot and lacks space. It takes no entries meanwhile, so writes do not fill its disk, and
-     * nobody waits for it.
+     * the leader does not wait for it.
      */
     public boolean waitsForSpace() {
         return loading.totalBytes() > 0 && !shortage.isEmpty();

@@ -6,7 +6,7 @@ import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.MessageSender;
 import io.trivet.server.http.connection.Sender;
-import io.trivet.server.http.connection.WebSocketSender;
+import io.trivet.server.http.websocket.WebSocketSender;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;

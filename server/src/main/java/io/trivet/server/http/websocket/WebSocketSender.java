@@ -1,6 +1,11 @@
-package io.trivet.server.http.connection;
+package io.trivet.server.http.websocket;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.http.connection.AnswerLimits;
+import io.trivet.server.http.connection.MessageSender;
+import io.trivet.server.http.connection.RequestEnd;
+import io.trivet.server.http.connection.Sender;
+import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.websockets.core.WebSocketCallback;
@@ -18,7 +23,7 @@ import org.xnio.IoUtils;
 
 /**
  * Makes a request's connection a WebSocket, and sends each line of a source as one frame of text, without its line break. Of what the client
- * has not read yet it holds one message; {@link WriteTimeout} ends a client that reads nothing. Runs on the connection's I/O thread.
+ * has not read yet it holds one message; the connection's write timeout ends a client that reads nothing. Runs on the connection's I/O thread.
  */
 public final class WebSocketSender implements Sender, WebSocketCallback<Void> {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketSender.class);

@@ -1,4 +1,4 @@
-package io.trivet.server.http.connection;
+package io.trivet.server.http.websocket;
 
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;

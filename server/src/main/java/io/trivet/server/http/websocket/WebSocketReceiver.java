@@ -1,4 +1,4 @@
-package io.trivet.server.http.connection;
+package io.trivet.server.http.websocket;
 
 import io.undertow.websockets.core.AbstractReceiveListener;
 import io.undertow.websockets.core.BufferedBinaryMessage;
