@@ -67,6 +67,7 @@ class OpenFilesIT {
                 String log = String.join("\n", node.logLines());
                 assertFalse(log.contains("Too many open files"), log);
                 assertTrue(log.contains("may open only " + LIMIT + " files"), log);
+                assertTrue(log.contains("connections of clients that it takes"), log);
             }
         }
     }

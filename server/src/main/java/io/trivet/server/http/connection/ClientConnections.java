@@ -1,6 +1,7 @@
 package io.trivet.server.http.connection;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
@@ -15,11 +16,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.xnio.StreamConnection;
 import org.xnio.XnioIoThread;
 
 /** The connections of clients: prepares them for Undertow, and closes those on which nothing is asked. Thread-safe. */
 public final class ClientConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
+
     /** How many requests a client may have under way on one connection. Each watch of a gRPC client may be one. */
     public static final int MAX_STREAMS = 10_000;
 
@@ -31,8 +36,11 @@ public final class ClientConnections {
 
     private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** How long nothing must have been asked on a connection that gives way to a new one. */
-    private static final Duration MIN_IDLE = Duration.ofSeconds(1);
+    /**
+     * How long nothing must have been asked on a connection that gives way to a new one. Leaked connections in the listen queue
+     * each keep a place for as long, while the clients behind them wait.
+     */
+    private static final Duration MIN_IDLE = Duration.ofMillis(250);
 
     /**
      * How long a node that is cut off keeps a new connection waiting, and up to twice as long. Meanwhile the client's calls go to
@@ -54,11 +62,12 @@ public final class ClientConnections {
     private final @Nullable TlsConnections tls;
     private final HttpOpenListener undertow;
     private final int bufferBytes;
+    private final Throttle warnings;
 
     /** Also some that are closed by now. */
     private final Map<ClientConnection.Ends, ClientConnection> open = new ConcurrentHashMap<>();
 
-    private final AtomicBoolean limitsResets = new AtomicBoolean();
+    private final AtomicBoolean checksOften = new AtomicBoolean();
 
     private volatile Grpc grpc = Grpc.NONE;
 
@@ -81,6 +90,7 @@ public final class ClientConnections {
         this.tls = tls;
         this.undertow = undertow;
         this.bufferBytes = bufferBytes;
+        this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 
     /** How many connections the listener may accept: one more than may stay, as one that is idle then gives way. */
@@ -102,7 +112,7 @@ public final class ClientConnections {
     public void accept(StreamConnection connection) {
         ClientConnection client = new ClientConnection(scheduler, connection, http.requestBodyTimeout());
         open.put(new ClientConnection.Ends(connection.getPeerAddress(), connection.getLocalAddress()), client);
-        limitResets(connection.getIoThread());
+        checkOften(connection.getIoThread());
         makeRoom();
         WriteTimeout.on(scheduler, connection, http.idleTimeout()); // below TLS it sees what really goes out
         Consumer<StreamConnection> served = prepared -> {
@@ -228,16 +238,16 @@ public final class ClientConnections {
         for (ClientConnection client : open.values()) {
             client.checkPresence(now, http.idleTimeout());
         }
-        makeRoom();
     }
 
-    /** Looks for clients that cancel too much, as long as there are clients. */
-    private void limitResets(XnioIoThread thread) {
-        if (!open.isEmpty() && limitsResets.compareAndSet(false, true)) {
+    /** Looks for clients that cancel too much, and for room, as long as there are clients. */
+    private void checkOften(XnioIoThread thread) {
+        if (!open.isEmpty() && checksOften.compareAndSet(false, true)) {
             IoThreads.after(thread, RESET_CHECK_INTERVAL, () -> {
-                limitsResets.set(false);
-                limitResets(thread);
+                checksOften.set(false);
+                checkOften(thread);
                 limitResets(scheduler.nanoTime());
+                makeRoom();
             });
         }
     }
@@ -260,6 +270,11 @@ public final class ClientConnections {
         open.values().removeIf(client -> !client.isOpen());
         long now = scheduler.nanoTime();
         if (open.size() > http.maxConnections()) {
+            if (warnings.admits()) {
+                LOG.warn(
+                        "this node has all {} connections of clients that it takes: idle ones are closed, and new ones wait for that",
+                        http.maxConnections());
+            }
             open.values().stream()
                     .max(Comparator.comparingLong(client -> client.idleNanos(now)))
                     .filter(client -> client.idleNanos(now) > MIN_IDLE.toNanos())

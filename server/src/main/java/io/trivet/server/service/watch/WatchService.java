@@ -1,6 +1,7 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.Failure;
@@ -16,15 +17,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Begins watches, and ends them all when this node cannot serve them any more. Thread-safe; no method blocks. */
 public final class WatchService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WatchService.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final Store store;
     private final WatchQuota quota;
+    private final Throttle warnings;
     private final long maxUntold;
     private final Duration patience;
     private final StoreReads reads;
@@ -65,6 +70,7 @@ public final class WatchService implements AutoCloseable {
         this.keys = keys;
         this.store = store;
         this.quota = quota;
+        this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.maxUntold = retained / 4;
         this.patience = patience;
         this.reads = new StoreReads(scheduler, keys);
@@ -148,6 +154,9 @@ public final class WatchService implements AutoCloseable {
         try {
             quota.take(request.keys(), terms.watcher());
         } catch (FailureException full) {
+            if (warnings.admits()) {
+                LOG.warn("watches are refused: {}", full.getMessage());
+            }
             throw counted(full);
         }
         Watch watch = new Watch(begun.incrementAndGet(), request, start, live, reads, this::closed);
