@@ -97,7 +97,9 @@ final class OpenAccess implements Grant {
 
         @Override
         public boolean isCurrent() {
-            confirm();
+            if (number > confirmed) {
+                confirm();
+            }
             return OpenAccess.this.isCurrent() || number <= confirmed;
         }
     }

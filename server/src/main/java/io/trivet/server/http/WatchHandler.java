@@ -38,7 +38,7 @@ final class WatchHandler {
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
     private static final long UNREAD_BYTES = 64 << 20;
 
-    /** There may be ten thousand watches, each with as many. */
+    /** There may be thousands of watches, each with as many. */
     private static final int MAX_KEYS = 1_000;
 
     private static final Duration MAX_PROGRESS_INTERVAL = Duration.ofSeconds(8);
