@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The streams of etcd's gateway over WebSocket. */
+@Tag("full")
 class EtcdWebSocketTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ROOT = "root-token-of-this-test-0123456789";
