@@ -70,11 +70,11 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** The same, but asks the cluster first. Without an answer it is what this node knows. */
-    public CompletableFuture<Boolean> isOnNow(Executor caller) {
+    public CompletableFuture<Boolean> isOnNow(Executor thread) {
         TokenService service = tokens;
         return isConfigured || service == null
                 ? CompletableFuture.completedFuture(isConfigured)
-                : service.latest(TIMEOUT, caller).handle((all, failure) -> isOn());
+                : service.latest(TIMEOUT, thread).handle((all, failure) -> isOn());
     }
 
     public Passwords passwords() {
@@ -94,34 +94,34 @@ public final class Authenticator implements AutoCloseable {
      * Finds out which client sends a request.
      *
      * @param latest whether the cluster must confirm that the token is as this node knows it, or that none is needed
-     * @param caller runs what has to wait for the cluster
+     * @param thread runs what has to wait for the cluster
      */
     public CompletableFuture<Authorization> authenticate(
-            Credentials credentials, InetAddress address, boolean latest, Executor caller) {
+            Credentials credentials, InetAddress address, boolean latest, Executor thread) {
         if (isOn()) {
-            return known(credentials, address, latest, caller);
+            return known(credentials, address, latest, thread);
         } else if (tokens == null) {
             return CompletableFuture.failedFuture(starting());
         } else if (!latest) {
             return CompletableFuture.completedFuture(withoutTokens(address));
         }
-        return isOnNow(caller)
+        return isOnNow(thread)
                 .thenCompose(isOn -> isOn
-                        ? known(credentials, address, true, caller)
+                        ? known(credentials, address, true, thread)
                         : CompletableFuture.completedFuture(withoutTokens(address)));
     }
 
     private CompletableFuture<Authorization> known(
-            Credentials credentials, InetAddress address, boolean latest, Executor caller) {
+            Credentials credentials, InetAddress address, boolean latest, Executor thread) {
         String name = credentials.certificate();
         return credentials.authorization() == null && name != null
-                ? byCertificate(name, address, latest, caller)
-                : byToken(credentials.authorization(), address, latest, caller);
+                ? byCertificate(name, address, latest, thread)
+                : byToken(credentials.authorization(), address, latest, thread);
     }
 
     /** The node has checked the certificate when the connection began, so its name counts as a token does. */
     private CompletableFuture<Authorization> byCertificate(
-            String name, InetAddress address, boolean latest, Executor caller) {
+            String name, InetAddress address, boolean latest, Executor thread) {
         TokenService service = tokens;
         if (service == null) {
             return CompletableFuture.failedFuture(starting());
@@ -130,7 +130,7 @@ public final class Authenticator implements AutoCloseable {
         if (known != null && !latest && TokenGrant.counts(service, service.known(), known)) {
             return CompletableFuture.completedFuture(authorization(service, service.known(), known, address));
         }
-        return service.latest(TIMEOUT, caller).thenApply(all -> {
+        return service.latest(TIMEOUT, thread).thenApply(all -> {
             Token token = all.named(name);
             if (!isOn()) {
                 return withoutTokens(address);
@@ -144,10 +144,10 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private CompletableFuture<Authorization> byToken(
-            @Nullable String header, InetAddress address, boolean latest, Executor caller) {
+            @Nullable String header, InetAddress address, boolean latest, Executor thread) {
         Matcher bearer = BEARER.matcher(header == null ? "" : header);
         if (!bearer.matches()) {
-            return withoutToken(address, caller);
+            return withoutToken(address, thread);
         }
         String secret = bearer.group(1);
         byte[] hash = Secrets.hash(secret);
@@ -169,12 +169,12 @@ public final class Authenticator implements AutoCloseable {
         if (known.tokens().containsKey(id) && !latest) {
             return decided(service, known, id, hash, address);
         }
-        return service.latest(TIMEOUT, caller).thenCompose(all -> decided(service, all, id, hash, address));
+        return service.latest(TIMEOUT, thread).thenCompose(all -> decided(service, all, id, hash, address));
     }
 
     /** Refuses the request, unless tokens were turned off and this node has not heard of it yet. */
-    private CompletableFuture<Authorization> withoutToken(InetAddress address, Executor caller) {
-        return isOnNow(caller).thenApply(isOn -> {
+    private CompletableFuture<Authorization> withoutToken(InetAddress address, Executor thread) {
+        return isOnNow(thread).thenApply(isOn -> {
             if (isOn) {
                 throw unauthenticated(
                         "a token is needed, as Authorization: Bearer …; bin/trivet takes it from --token-file");
@@ -203,9 +203,9 @@ public final class Authenticator implements AutoCloseable {
      * @param password the password of the user, or the secret of the token
      * @return the secret that requests of the client need from now on
      */
-    public CompletableFuture<String> login(String name, String password, InetAddress address, Executor caller) {
+    public CompletableFuture<String> login(String name, String password, InetAddress address, Executor thread) {
         if (Secrets.id(password) != null || roots.contain(Secrets.hash(password))) {
-            return byToken("Bearer " + password, address, false, caller).thenApply(authorization -> {
+            return byToken("Bearer " + password, address, false, thread).thenApply(authorization -> {
                 if (!authorization.caller().name().equals(name)) {
                     throw unauthenticated("the token has another name");
                 }
@@ -222,10 +222,10 @@ public final class Authenticator implements AutoCloseable {
                 .thenComposeAsync(
                         secret -> secret != null
                                 ? CompletableFuture.completedFuture(secret)
-                                : service.latest(TIMEOUT, caller)
+                                : service.latest(TIMEOUT, thread)
                                         .thenCompose(
-                                                all -> loginLate(known, user(all, name), password, address, caller)),
-                        caller);
+                                                all -> loginLate(known, user(all, name), password, address, thread)),
+                        thread);
     }
 
     private static @Nullable Token user(Accounts all, String name) {
@@ -234,7 +234,7 @@ public final class Authenticator implements AutoCloseable {
 
     /** This node may not have known the user, or its new password. */
     private CompletableFuture<String> loginLate(
-            @Nullable Token known, @Nullable Token now, String password, InetAddress address, Executor caller) {
+            @Nullable Token known, @Nullable Token now, String password, InetAddress address, Executor thread) {
         if (now == null || (known != null && MessageDigest.isEqual(known.hash(), now.hash()))) {
             return refused(address);
         }
@@ -242,7 +242,7 @@ public final class Authenticator implements AutoCloseable {
                 .secret(now.name(), now, password, address)
                 .thenComposeAsync(
                         secret -> secret == null ? refused(address) : CompletableFuture.completedFuture(secret),
-                        caller);
+                        thread);
     }
 
     private static FailureException starting() {

@@ -5,7 +5,7 @@ import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.Caller;
 import io.trivet.server.auth.Credentials;
 import io.trivet.server.auth.RateLimit;
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;

@@ -1,6 +1,6 @@
 package io.trivet.server.http;
 
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.TransferMemory;

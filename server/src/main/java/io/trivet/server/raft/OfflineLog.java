@@ -3,7 +3,7 @@ package io.trivet.server.raft;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.server.raft.storage.RaftLog;
+import io.trivet.server.raft.storage.JRaftLogStorage;
 import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -70,7 +70,7 @@ public final class OfflineLog {
         List<Entry> batch = new ArrayList<>();
         int bytes = 0;
         for (long index = Math.max(first, store.appliedIndex() + 1); index <= last; index++) {
-            LogEntry entry = RaftLog.decode(log.read(index));
+            LogEntry entry = JRaftLogStorage.decode(log.read(index));
             if (entry == null || entry.isCorrupted()) {
                 throw new IOException("the raft log is damaged at index " + index);
             }

@@ -2,7 +2,7 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerCodec;
@@ -48,13 +48,13 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private volatile @Nullable Parts parts;
 
     /** What answers the requests once this node is part of the cluster. */
-    record Parts(Writes writes, Reads reads, Cluster cluster, ClusterAdmin admin, NodeIdentity identity) {
+    record Parts(Writes writes, Reads reads, RaftContext context, ClusterAdmin admin, NodeIdentity identity) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
          * leader: when a cluster has just been formed, the members that ask have to vote for it.
          */
         CompletableFuture<Introduction> introduction(Deadline deadline) {
-            return cluster.leadership().term() == 0
+            return context.leadership().term() == 0
                     ? CompletableFuture.completedFuture(introduction(false))
                     : reads.readBarrier(deadline, Runnable::run)
                             .handle((confirmed, failure) -> introduction(failure == null));
@@ -63,8 +63,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         private Introduction introduction(boolean confirmed) {
             return new Introduction(
                     identity,
-                    cluster.members().current(),
-                    cluster.status().get().clusterLevel(),
+                    context.members().current(),
+                    context.status().get().clusterLevel(),
                     confirmed);
         }
     }
@@ -113,11 +113,11 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
 
     private static CompletableFuture<PeerResponse> answer(Parts parts, PeerRequest request) throws IOException {
         Duration timeout = Duration.ofMillis(Math.max(1, request.timeoutMillis()));
-        Deadline deadline = Deadline.after(timeout, parts.cluster().scheduler());
+        Deadline deadline = Deadline.after(timeout, parts.context().scheduler());
         byte[] body = request.body();
         return switch (request.kind()) {
             case STATUS ->
-                done(PeerResponse.ok(PeerCodec.encode(parts.cluster().status().get())));
+                done(PeerResponse.ok(PeerCodec.encode(parts.context().status().get())));
             case PROPOSE -> propose(parts.writes(), body, deadline);
             case CONFIRM -> done(PeerResponse.ok(PeerCodec.encode(parts.reads().confirmation())));
             case READ_INDEX ->

@@ -2,9 +2,9 @@ package io.trivet.server.raft;
 
 import io.micrometer.core.instrument.Counter;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.Leadership;
-import io.trivet.server.raft.membership.RaftStatus;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -32,25 +32,25 @@ final class RaftMetrics {
     }
 
     /** Registers gauges that read the node's state at each scrape. */
-    void register(Cluster cluster, RaftStorage storage, Store store) {
-        Leadership leadership = cluster.leadership();
-        RaftStatus raftStatus = cluster.raftStatus();
+    void register(RaftContext context, RaftStorage storage, Store store) {
+        Leadership leadership = context.leadership();
+        CachedRaftState raftState = context.raftState();
         metrics.gauge("trivet.raft.term", "The term, as far as this node knows", leadership, Leadership::term);
         for (String name : List.of("trivet.raft.leading", "etcd.server.is.leader")) {
             metrics.gauge(name, "1 when this node leads", leadership, known -> known.isEstablished() ? 1 : 0);
         }
         for (String name : List.of("trivet.raft.leader.known", "etcd.server.has.leader")) {
-            metrics.gauge(name, "1 when this node knows a leader", raftStatus, known -> known.leader() == null ? 0 : 1);
+            metrics.gauge(name, "1 when this node knows a leader", raftState, known -> known.leader() == null ? 0 : 1);
         }
         index(
                 "applied",
                 "The last log index applied",
-                raftStatus,
+                raftState,
                 known -> Math.max(known.appliedIndex(), store.appliedIndex()));
         index(
                 "committed",
                 "The last log index known to be committed",
-                raftStatus,
+                raftState,
                 known -> Math.max(known.committedIndex(), store.appliedIndex()));
         countLeaders(leadership);
         metrics.gauge(
@@ -67,7 +67,8 @@ final class RaftMetrics {
     }
 
     /** etcd has its indexes under the names of counters. */
-    private void index(String name, String description, RaftStatus status, ToDoubleFunction<RaftStatus> index) {
+    private void index(
+            String name, String description, CachedRaftState status, ToDoubleFunction<CachedRaftState> index) {
         metrics.gauge("trivet.raft." + name + ".index", description, status, index);
         metrics.count("etcd.server.proposals." + name, description, status, index);
     }

@@ -11,14 +11,14 @@ import io.trivet.server.folder.DataFolder;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.LagMonitor;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.NotAdmittedException;
-import io.trivet.server.raft.membership.RaftStatus;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.RemovalMonitor;
 import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.peer.MemberNetwork;
@@ -195,7 +195,7 @@ public final class RaftService implements AutoCloseable {
             Node jraft = started.start(store);
             storage.started(jraft);
             StorageSpace space = storage.space();
-            Cluster cluster = Cluster.open(
+            RaftContext context = RaftContext.open(
                     scheduler,
                     config,
                     jraft,
@@ -206,7 +206,7 @@ public final class RaftService implements AutoCloseable {
                     version,
                     storage::shortage,
                     storage::loading);
-            RaftStatus raftStatus = cluster.raftStatus();
+            CachedRaftState raftState = context.raftState();
             AppliedIndex appliedIndex = new AppliedIndex(jraft);
             Runnable reportApplied = () -> progress.raftApplied(appliedIndex.get());
             appliedIndex.listen(index -> {
@@ -216,31 +216,31 @@ public final class RaftService implements AutoCloseable {
             });
             timer.execute(reportApplied);
 
-            Writes writes = Writes.open(config, cluster, store, storage, clock, timer, metrics);
+            Writes writes = Writes.open(config, context, store, storage, clock, timer, metrics);
             ClusterAdmin admin =
-                    ClusterAdmin.open(cluster, store::level, writes::requireLevel, writes::proposeHere, memberThread);
+                    ClusterAdmin.open(context, store::level, writes::requireLevel, writes::proposeHere, memberThread);
             BooleanSupplier stopped = () -> writes.isStopping() || applier.isHalted();
             Reads reads = Reads.open(
-                    config.raft(), cluster, admin.voters(), store, storage, progress, stopped, timer, metrics);
+                    config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
 
             // Only after the checks above may this node vote and acknowledge entries.
-            Elections begun = Elections.open(config.raft(), cluster, storage, network.leaderConnection());
+            Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
             elections = begun;
-            network.takePartInRaft(rpcThreads, raftStatus::leader, storage::log, begun::grants);
-            peers.ready(groupId, new PeerService.Parts(writes, reads, cluster, admin, folder.identity()));
+            network.takePartInRaft(rpcThreads, raftState::leader, storage::log, begun::grants);
+            peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, folder.identity()));
             begun.started();
             memberThread.every(MEMBER_CHECK_INTERVAL, admin.voters());
             reads.keepFresh(scheduler, config.raft().freshnessProbeInterval(), timer);
-            writes.watch(cluster.space(), timer);
+            writes.watch(context.space(), timer);
             timer.every(KEEP_ALIVE, network::keepAlive);
-            timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(cluster, folder, timer, fatal));
+            timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, folder, timer, fatal));
             SnapshotSchedule snapshots = storage.schedule(jraft, config.raft());
             timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
                 reportApplied.run(); // JRaft does not tell how far a received snapshot has brought it
                 snapshots.run();
             });
             RaftMetrics raftMetrics = new RaftMetrics(metrics);
-            raftMetrics.register(cluster, storage, store);
+            raftMetrics.register(context, storage, store);
             LagMonitor lag = new LagMonitor(
                     config.raft().lagWarning(), member -> network.transport().troubles(List.of(member.raft())));
             timer.every(LAG_CHECK_INTERVAL, new MemberMonitor(admin, lag, snapshots, raftMetrics, timer));
@@ -248,16 +248,16 @@ public final class RaftService implements AutoCloseable {
                     scheduler,
                     admin,
                     storage::isWriting,
-                    () -> storage.holdsUpFor(raftStatus.committedIndex()),
+                    () -> storage.holdsUpFor(raftState.committedIndex()),
                     config.raft().electionTimeout());
             timer.repeat(DiskMonitor.INTERVAL, disk::check);
             space.start();
             return new RaftService(
                     this,
                     writes,
-                    new JRaftLog(writes, reads, clock),
+                    new ClusterLog(writes, reads, clock),
                     admin,
-                    () -> (space.isTight() || !cluster.space().shortage().isEmpty()) && space.compactionFreesSpace());
+                    () -> (space.isTight() || !context.space().shortage().isEmpty()) && space.compactionFreesSpace());
         }
 
         void close() {

@@ -19,21 +19,21 @@ public interface ReplicatedLog {
     /**
      * Has a write committed and applied: by this node if it leads, and by the leader otherwise.
      *
-     * @param caller runs the task that sends the write. If it is the connection's thread, all writes that arrive
+     * @param thread runs the task that sends the write. If it is the connection's thread, all writes that arrive
      *     before the task runs are sent together; {@code Runnable::run} sends at once
      * @return its outcome. Fails with {@link UnavailableException} when the write was certainly not applied and never
      *     will be, and with {@link UnknownOutcomeException} when that is not known, at the latest at the deadline
      */
-    CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller);
+    CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread);
 
     /**
      * Completes once the store on this node holds every write that was acknowledged anywhere before this call. Fails
      * with {@link UnavailableException} when that cannot be confirmed, at the latest at the deadline.
      *
-     * @param caller runs the task that begins the round. If it is the connection's thread, all reads that arrive before
+     * @param thread runs the task that begins the round. If it is the connection's thread, all reads that arrive before
      *     the task runs share the round; {@code Runnable::run} begins at once
      */
-    CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller);
+    CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread);
 
     /**
      * Completes once the store on this node has reached a revision; fails with {@link UnavailableException} at the
@@ -45,10 +45,10 @@ public interface ReplicatedLog {
      * Completes with the revision of the store after all entries that this node's log has now: with those that were
      * acknowledged through other nodes, as far as they have arrived here, and without those that are proposed from now on.
      *
-     * @param caller as in {@link #readBarrier}
+     * @param thread as in {@link #readBarrier}
      * @return fails with {@link UnavailableException} when that is not known by the deadline
      */
-    CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller);
+    CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread);
 
     /** An upper bound for how stale this node's store is; null when nothing was confirmed since the start. */
     @Nullable Duration staleness();

@@ -1,8 +1,8 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.RequestThread;
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.metrics.Metrics;
@@ -79,19 +79,19 @@ public final class KeyValueService {
     /**
      * Has a write committed and applied.
      *
-     * @param caller as in {@link ReplicatedLog#propose}; the future completes there
+     * @param thread as in {@link ReplicatedLog#propose}; the future completes there
      * @return its outcome, also when it was refused
      */
-    public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor caller) {
-        CompletableFuture<Ended> ended = log.propose(write, Deadline.after(timeout, scheduler), caller)
+    public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
+        CompletableFuture<Ended> ended = log.propose(write, Deadline.after(timeout, scheduler), thread)
                 .handle((outcome, failure) -> new Ended(outcome, failure, scheduler.nanoTime()));
-        return counted(ended.thenApplyAsync(this::outcome, caller));
+        return counted(ended.thenApplyAsync(this::outcome, thread));
     }
 
     /** Does a transaction that cannot change anything, as a linearizable read. */
-    public CompletableFuture<Outcome> read(Command.Transaction transaction, Duration timeout, Executor caller) {
+    public CompletableFuture<Outcome> read(Command.Transaction transaction, Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
-        return whenFresh(options, caller, workers, () -> view(view -> view.read(transaction)));
+        return whenFresh(options, thread, workers, () -> view(view -> view.read(transaction)));
     }
 
     /** The end of a write in the cluster, and when this node learned of it, by {@link Scheduler#nanoTime}. */
@@ -116,61 +116,61 @@ public final class KeyValueService {
      * The revision at which this node is now: with all that it has acknowledged, and with what other nodes have, as far as its
      * log has that. Without a leader it is what the store has. Completes at once, or on a thread that must not be blocked.
      */
-    public CompletableFuture<Long> position(Executor caller) {
+    public CompletableFuture<Long> position(Executor thread) {
         long known = Math.max(store.revision(), acknowledged.get());
-        return log.loggedRevision(Deadline.after(CATCH_UP, scheduler), caller)
+        return log.loggedRevision(Deadline.after(CATCH_UP, scheduler), thread)
                 .handle((logged, failure) -> failure == null ? Math.max(known, logged) : known);
     }
 
     /**
      * Reads a key.
      *
-     * @param caller as in {@link ReplicatedLog#readBarrier}; the key is looked up there
+     * @param thread as in {@link ReplicatedLog#readBarrier}; the key is looked up there
      */
-    public CompletableFuture<KvRead> read(byte[] key, ReadOptions options, Executor caller) {
+    public CompletableFuture<KvRead> read(byte[] key, ReadOptions options, Executor thread) {
         if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         long begun = scheduler.nanoTime();
         Deadline deadline = Deadline.after(options.timeout(), scheduler);
         CompletableFuture<?> fresh =
-                barrier(options, deadline, caller).thenCompose(confirmed -> minRevision(options, deadline));
+                barrier(options, deadline, thread).thenCompose(confirmed -> minRevision(options, deadline));
         CompletableFuture<?> fetched =
-                fresh.isDone() || options.revision() > 0 || store.isCached(key) ? DONE : fetch(key, fresh, caller);
+                fresh.isDone() || options.revision() > 0 || store.isCached(key) ? DONE : fetch(key, fresh, thread);
         CompletableFuture<?> ready = fresh.thenCompose(reached -> fetched);
         CompletableFuture<CompletableFuture<KvRead>> answer = ready.isDone()
-                ? ready.handle((done, failure) -> lookUp(key, options, begun, caller, failure))
-                : ready.handleAsync((done, failure) -> lookUp(key, options, begun, caller, failure), caller);
+                ? ready.handle((done, failure) -> lookUp(key, options, begun, thread, failure))
+                : ready.handleAsync((done, failure) -> lookUp(key, options, begun, thread, failure), thread);
         return counted(answer.thenCompose(Function.identity())
                 .whenComplete((read, failure) -> fetched.whenComplete((done, failed) -> reads.release())));
     }
 
     /**
      * Looks a key up while the read waits for its barrier, so that it is usually in memory afterwards. This runs after
-     * the tasks that the caller's thread already has, as one of them may start that wait.
+     * the tasks that the request's thread already has, as one of them may start that wait.
      */
-    private CompletableFuture<?> fetch(byte[] key, CompletableFuture<?> fresh, Executor caller) {
+    private CompletableFuture<?> fetch(byte[] key, CompletableFuture<?> fresh, Executor thread) {
         return CompletableFuture.supplyAsync(
-                        () -> fresh.isDone() || tryLookUp(key) != null, task -> Threads.execute(caller, task))
+                        () -> fresh.isDone() || tryLookUp(key) != null, task -> Threads.execute(thread, task))
                 .thenCompose(done -> done ? DONE : CompletableFuture.runAsync(() -> onDisk(key, 0), workers));
     }
 
     /**
      * Runs a read of another kind as soon as the store is fresh enough for it.
      *
-     * @param thread runs the read, which may wait for the disk
+     * @param reader runs the read, which may wait for the disk
      */
-    public <T> CompletableFuture<T> whenFresh(ReadOptions options, Executor caller, Executor thread, Supplier<T> read) {
+    public <T> CompletableFuture<T> whenFresh(ReadOptions options, Executor thread, Executor reader, Supplier<T> read) {
         if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         Deadline deadline = Deadline.after(options.timeout(), scheduler);
-        return counted(RequestThread.timed(
-                        caller,
+        return counted(TimedRequest.timed(
+                        thread,
                         Wait.BARRIER,
-                        () -> barrier(options, deadline, caller)
+                        () -> barrier(options, deadline, thread)
                                 .thenCompose(confirmed -> minRevision(options, deadline)))
-                .thenApplyAsync(reached -> read.get(), thread)
+                .thenApplyAsync(reached -> read.get(), reader)
                 .handle(KeyValueService::result)
                 .whenComplete((done, failure) -> reads.release()));
     }
@@ -199,16 +199,16 @@ public final class KeyValueService {
         });
     }
 
-    private CompletableFuture<?> barrier(ReadOptions options, Deadline deadline, Executor caller) {
+    private CompletableFuture<?> barrier(ReadOptions options, Deadline deadline, Executor thread) {
         if (options.consistency() == Consistency.LINEARIZABLE) {
-            return log.readBarrier(deadline, caller);
+            return log.readBarrier(deadline, thread);
         }
         Duration maxStale = options.maxStale();
         Duration staleness = maxStale == null ? null : log.staleness();
         if (maxStale == null || (staleness != null && staleness.compareTo(maxStale) <= 0)) {
-            return ownWrites(deadline, caller);
+            return ownWrites(deadline, thread);
         }
-        return log.readBarrier(deadline, caller).exceptionally(failure -> {
+        return log.readBarrier(deadline, thread).exceptionally(failure -> {
             throw new FailureException(new Failure.Unavailable(
                     Cause.TOO_STALE,
                     "this node cannot tell that its data is at most " + maxStale.toMillis() + " ms old: "
@@ -220,12 +220,12 @@ public final class KeyValueService {
      * A stale read has the writes that this node has acknowledged, or is late. If the node is cut off before its store has
      * them, reads do not wait for the whole of that time.
      */
-    private CompletableFuture<?> ownWrites(Deadline deadline, Executor caller) {
+    private CompletableFuture<?> ownWrites(Deadline deadline, Executor thread) {
         long newest = acknowledged.get();
         if (store.revision() >= newest) {
             return DONE;
         }
-        return log.readBarrier(deadline.earlier(Deadline.after(CATCH_UP, scheduler)), caller)
+        return log.readBarrier(deadline.earlier(Deadline.after(CATCH_UP, scheduler)), thread)
                 .exceptionally(failure -> {
                     if (deadline.hasPassed()) { // which says nothing about the node
                         throw new CompletionException(Threads.unwrap(failure));
@@ -240,13 +240,13 @@ public final class KeyValueService {
     }
 
     private CompletableFuture<KvRead> lookUp(
-            byte[] key, ReadOptions options, long begun, Executor caller, @Nullable Throwable failure) {
+            byte[] key, ReadOptions options, long begun, Executor thread, @Nullable Throwable failure) {
         if (failure != null) {
-            RequestThread.waited(caller, Wait.BARRIER, scheduler.nanoTime() - begun);
+            TimedRequest.waited(thread, Wait.BARRIER, scheduler.nanoTime() - begun);
             return CompletableFuture.failedFuture(failed(failure));
         }
         if (options.consistency() == Consistency.LINEARIZABLE) {
-            RequestThread.waited(caller, Wait.BARRIER, metrics.barrier(begun));
+            TimedRequest.waited(thread, Wait.BARRIER, metrics.barrier(begun));
         }
         // Before the read: a round that ends during it would make the answer look fresher than it is.
         Duration staleness = options.consistency() == Consistency.STALE ? log.staleness() : null;

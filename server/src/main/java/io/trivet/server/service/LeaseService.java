@@ -32,25 +32,25 @@ public final class LeaseService {
     }
 
     /** Reads a lease; completes with null when there is none with this id. */
-    public CompletableFuture<@Nullable LeaseKeys> lease(long id, Duration timeout, Executor caller) {
-        return lease(id, PAGE, timeout, caller);
+    public CompletableFuture<@Nullable LeaseKeys> lease(long id, Duration timeout, Executor thread) {
+        return lease(id, PAGE, timeout, thread);
     }
 
     /** Reads a lease with the keys of all its records; completes with null when there is none with this id. */
-    public CompletableFuture<@Nullable LeaseKeys> whole(long id, Duration timeout, Executor caller) {
-        return lease(id, Lease.MAX_KEYS, timeout, caller);
+    public CompletableFuture<@Nullable LeaseKeys> whole(long id, Duration timeout, Executor thread) {
+        return lease(id, Lease.MAX_KEYS, timeout, thread);
     }
 
-    private CompletableFuture<@Nullable LeaseKeys> lease(long id, int most, Duration timeout, Executor caller) {
-        return ask(timeout, caller, view -> {
+    private CompletableFuture<@Nullable LeaseKeys> lease(long id, int most, Duration timeout, Executor thread) {
+        return ask(timeout, thread, view -> {
             Lease lease = view.lease(id);
             return lease == null ? null : new LeaseKeys(lease, view.keysOfLease(id, new byte[0], most));
         });
     }
 
     /** Reads the ids of all leases, in their order. */
-    public CompletableFuture<List<Long>> ids(Duration timeout, Executor caller) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), caller, workers, () -> {
+    public CompletableFuture<List<Long>> ids(Duration timeout, Executor thread) {
+        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> {
             List<Long> ids = new ArrayList<>();
             for (List<Lease> page = next(0); !page.isEmpty(); page = next(ids.get(ids.size() - 1))) {
                 page.forEach(lease -> ids.add(lease.id()));
@@ -60,18 +60,18 @@ public final class LeaseService {
     }
 
     /** Tells whether each key of a lease lies in one of the ranges. */
-    public CompletableFuture<Boolean> areKeysWithin(long id, List<KeyRange> ranges, Duration timeout, Executor caller) {
-        return ask(timeout, caller, view -> view.areKeysOfLeaseWithin(id, ranges));
+    public CompletableFuture<Boolean> areKeysWithin(long id, List<KeyRange> ranges, Duration timeout, Executor thread) {
+        return ask(timeout, thread, view -> view.areKeysOfLeaseWithin(id, ranges));
     }
 
     /** See {@link StoreView#mayUseLease}. */
     public CompletableFuture<Boolean> mayUse(
-            long id, String token, List<KeyRange> writable, Duration timeout, Executor caller) {
-        return ask(timeout, caller, view -> view.mayUseLease(id, token, writable));
+            long id, String token, List<KeyRange> writable, Duration timeout, Executor thread) {
+        return ask(timeout, thread, view -> view.mayUseLease(id, token, writable));
     }
 
-    private <T> CompletableFuture<T> ask(Duration timeout, Executor caller, Function<StoreView, T> question) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), caller, workers, () -> keys.view(question));
+    private <T> CompletableFuture<T> ask(Duration timeout, Executor thread, Function<StoreView, T> question) {
+        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> keys.view(question));
     }
 
     /** Whether these are all that follow, as there are fewer than are read at once. */
@@ -85,8 +85,8 @@ public final class LeaseService {
     }
 
     /** Reads the first leases, in the order of their ids. */
-    public CompletableFuture<List<Lease>> leases(Duration timeout, Executor caller) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), caller, workers, () -> next(0));
+    public CompletableFuture<List<Lease>> leases(Duration timeout, Executor thread) {
+        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> next(0));
     }
 
     /** The store's revision. */

@@ -45,9 +45,9 @@ public final class ListService implements AutoCloseable {
     }
 
     /** Reads a page. */
-    public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor caller) {
+    public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
         Deadline deadline = deadline(options.timeout());
-        return keys.whenFresh(options, caller, pages, () -> {
+        return keys.whenFresh(options, thread, pages, () -> {
             // Before the read: a round that ends during it would make the answer look fresher than it is.
             Duration staleness = options.consistency() == Consistency.STALE ? keys.staleness() : null;
             return new KvList(page(this::fromStore, request, deadline), options.consistency(), staleness);
@@ -65,8 +65,8 @@ public final class ListService implements AutoCloseable {
 
     /** Reads what a selection wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
     public CompletableFuture<Selected> select(
-            KeyRange range, Selection selection, ReadOptions options, Executor caller) {
-        return read(range, selection, options, caller, reader -> {
+            KeyRange range, Selection selection, ReadOptions options, Executor thread) {
+        return read(range, selection, options, thread, reader -> {
             try (reader) {
                 List<ListResult.Item> items = reader.next(RangeReader.MAX_SORTED_BYTES);
                 if (!reader.hasEnded()) {
@@ -83,9 +83,9 @@ public final class ListService implements AutoCloseable {
      * @param first begins with it, on a thread that may wait for the disk; unless it fails, it sees to it that the reader is closed
      */
     public <T> CompletableFuture<T> read(
-            KeyRange range, Selection selection, ReadOptions options, Executor caller, Function<RangeReader, T> first) {
+            KeyRange range, Selection selection, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
         Deadline deadline = deadline(options.timeout());
-        return keys.whenFresh(options, caller, pages, () -> {
+        return keys.whenFresh(options, thread, pages, () -> {
             HeldView view = keys.fromStore(store::hold);
             RangeReader reader =
                     new RangeReader(this, pageCounts, view, range, selection, options.revision(), deadline);

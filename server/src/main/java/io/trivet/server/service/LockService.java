@@ -107,14 +107,14 @@ public final class LockService implements AutoCloseable {
      * @return the outcome; {@link Outcome.LockHeld} when another client still has the lock
      */
     public CompletableFuture<Outcome> lock(
-            Request request, Duration patience, Duration timeout, CompletableFuture<Void> departure, Executor caller) {
+            Request request, Duration patience, Duration timeout, CompletableFuture<Void> departure, Executor thread) {
         if (patience.isZero()) {
             return request.asking()
                     .ask(false)
-                    .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, departure, caller));
+                    .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, departure, thread));
         }
-        return waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), departure, caller))
-                .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, departure, caller));
+        return waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), departure, thread))
+                .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, departure, thread));
     }
 
     private void keepWaiting() {
@@ -153,8 +153,8 @@ public final class LockService implements AutoCloseable {
         private final Request request;
         private boolean hasPlace;
 
-        WaitingLock(Request request, Deadline end, CompletableFuture<Void> departure, Executor caller) {
-            super(handovers, ByteBuffer.wrap(request.ticket()), request.allowed(), end, departure, caller);
+        WaitingLock(Request request, Deadline end, CompletableFuture<Void> departure, Executor thread) {
+            super(handovers, ByteBuffer.wrap(request.ticket()), request.allowed(), end, departure, thread);
             this.request = request;
         }
 
@@ -192,10 +192,10 @@ public final class LockService implements AutoCloseable {
      * connection still reads the answer: the lock is lost.
      */
     private Outcome releaseUnwanted(
-            Request request, Outcome outcome, Duration timeout, CompletableFuture<Void> departure, Executor caller) {
+            Request request, Outcome outcome, Duration timeout, CompletableFuture<Void> departure, Executor thread) {
         if (outcome instanceof Outcome.Locked locked && departure.isDone() && !request.isRepeatable()) {
             Command unlock = unlock(request.key(), locked.fencingToken());
-            keys.write(new Write(unlock, TokenVersion.ofRoot(store.level()), null, null), timeout, caller);
+            keys.write(new Write(unlock, TokenVersion.ofRoot(store.level()), null, null), timeout, thread);
             return new Outcome.NotPossible(locked.revision(), Outcome.Reason.LOCK_LOST, 0);
         }
         return outcome;

@@ -25,9 +25,9 @@ public final class TokenService {
     }
 
     /** All that there are, as a linearizable read. */
-    public CompletableFuture<Accounts> latest(Duration timeout, Executor caller) {
+    public CompletableFuture<Accounts> latest(Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
-        return keys.whenFresh(options, caller, caller, store::accounts);
+        return keys.whenFresh(options, thread, thread, store::accounts);
     }
 
     /** What binds the writes of a root token of the configuration; see {@link TokenVersion#ofRoot}. */

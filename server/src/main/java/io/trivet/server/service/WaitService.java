@@ -53,9 +53,9 @@ public final class WaitService implements AutoCloseable {
             BooleanSupplier allowed,
             Duration patience,
             CompletableFuture<Void> departure,
-            Executor caller) {
+            Executor thread) {
         Deadline end = Deadline.after(patience, scheduler);
-        return waiting.begin(new WaitingRead(key, options, unwanted, allowed, end, departure, caller));
+        return waiting.begin(new WaitingRead(key, options, unwanted, allowed, end, departure, thread));
     }
 
     /** One read that is held back. */
@@ -71,8 +71,8 @@ public final class WaitService implements AutoCloseable {
                 BooleanSupplier allowed,
                 Deadline end,
                 CompletableFuture<Void> departure,
-                Executor caller) {
-            super(changes, ByteBuffer.wrap(key), allowed, end, departure, caller);
+                Executor thread) {
+            super(changes, ByteBuffer.wrap(key), allowed, end, departure, thread);
             this.key = key;
             this.options = options;
             this.unwanted = unwanted;
@@ -80,7 +80,7 @@ public final class WaitService implements AutoCloseable {
 
         @Override
         void attempt() {
-            keys.read(key, options, caller).whenComplete((read, failure) -> {
+            keys.read(key, options, thread).whenComplete((read, failure) -> {
                 if (read != null && !end.hasPassed() && !departure.isDone() && unwanted.test(read)) {
                     awaitChange(end);
                 } else {

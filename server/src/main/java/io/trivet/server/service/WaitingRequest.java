@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request that may be answered only after a change. It is tried at once, and again after each change of its key, until a try
- * answers it. It has no thread while it waits, and its steps follow each other on the caller's executor.
+ * answers it. It has no thread while it waits, and its steps follow each other on the request's thread.
  */
 abstract class WaitingRequest<T> {
     /** When the request is answered with what there is then. */
@@ -20,7 +20,7 @@ abstract class WaitingRequest<T> {
     /** Completes when the client has left, which wakes the request. */
     final CompletableFuture<Void> departure;
 
-    final Executor caller;
+    final Executor thread;
 
     private final KeyWaiters changes;
     private final ByteBuffer key;
@@ -41,13 +41,13 @@ abstract class WaitingRequest<T> {
             BooleanSupplier allowed,
             Deadline end,
             CompletableFuture<Void> departure,
-            Executor caller) {
+            Executor thread) {
         this.changes = changes;
         this.key = key;
         this.allowed = allowed;
         this.end = end;
         this.departure = departure;
-        this.caller = caller;
+        this.thread = thread;
     }
 
     /** Tries to answer, and then calls {@link #end} or {@link #awaitChange}. */
@@ -93,7 +93,7 @@ abstract class WaitingRequest<T> {
         deadline.bound(woken, () -> new FailureException(new Failure.Late("nothing has changed")))
                 .whenComplete((done, late) -> {
                     changes.remove(key, wake);
-                    Threads.execute(caller, this::run);
+                    Threads.execute(thread, this::run);
                 });
     }
 

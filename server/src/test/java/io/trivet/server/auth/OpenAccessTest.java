@@ -41,7 +41,7 @@ class OpenAccessTest {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store) {
             @Override
-            public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
+            public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
                 CompletableFuture<Void> barrier = new CompletableFuture<>();
                 barriers.add(barrier);
                 return barrier;

@@ -38,13 +38,13 @@ public class AppliedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller) {
+    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
         proposed.add(write.command());
         return CompletableFuture.completedFuture(apply(List.of(write.command())));
     }
 
     @Override
-    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
+    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
         throw new AssertionError("nothing is read");
     }
 
@@ -54,7 +54,7 @@ public class AppliedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller) {
+    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         throw new AssertionError("nothing is read");
     }
 

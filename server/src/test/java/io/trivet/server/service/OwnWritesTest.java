@@ -38,12 +38,12 @@ class OwnWritesTest {
         int barriers;
 
         @Override
-        public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller) {
+        public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
             return CompletableFuture.completedFuture(new Outcome.Ended(7, 0));
         }
 
         @Override
-        public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
+        public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
             barriers++;
             return deadline.bound(new CompletableFuture<>(), () -> new UnavailableException(Reason.BEHIND, "late"));
         }
@@ -54,7 +54,7 @@ class OwnWritesTest {
         }
 
         @Override
-        public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller) {
+        public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
             throw new AssertionError("nothing is watched");
         }
 

@@ -108,10 +108,10 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     // Writes
 
     @Override
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller) {
+    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         Deadline patience = deadline.earlier(Deadline.after(PATIENCE, scheduler));
-        caller.execute(() -> propose(write, deadline, patience, outcome));
+        thread.execute(() -> propose(write, deadline, patience, outcome));
         return outcome;
     }
 
@@ -275,9 +275,9 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     // Reads
 
     @Override
-    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
+    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
         CompletableFuture<Void> fresh = new CompletableFuture<>();
-        caller.execute(() -> startRound(deadline, fresh));
+        thread.execute(() -> startRound(deadline, fresh));
         return deadline.bound(
                 fresh,
                 () -> new UnavailableException(
@@ -351,14 +351,14 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     }
 
     @Override
-    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller) {
+    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = member.term();
         long last = member.synced();
         if (member.isLeader() || member.applied() >= last) {
             return CompletableFuture.completedFuture(store.revision());
         }
         CompletableFuture<Void> applied = new CompletableFuture<>();
-        return readBarrier(deadline, caller)
+        return readBarrier(deadline, thread)
                 .thenCompose(confirmed -> {
                     await(() -> member.applied() >= last, applied);
                     return deadline.bound(

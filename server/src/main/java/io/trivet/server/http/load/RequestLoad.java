@@ -3,8 +3,8 @@ package io.trivet.server.http.load;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Caller;
-import io.trivet.server.concurrent.RequestThread;
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.message.Body;
@@ -46,13 +46,13 @@ public final class RequestLoad {
     /** Must be called first, if at all. */
     public void begins(HttpServerExchange exchange, long now) {
         if (slowNanos > 0) {
-            exchange.putAttachment(Request.THREAD, new RequestThread(scheduler, exchange.getIoThread(), now));
+            exchange.putAttachment(Request.THREAD, new TimedRequest(scheduler, exchange.getIoThread(), now));
         }
     }
 
     /** Ends a phase of a request, and says what it was spent on, as far as the services do not know better. */
     public static void endPhase(HttpServerExchange exchange, Wait reason) {
-        RequestThread thread = exchange.getAttachment(Request.THREAD);
+        TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null) {
             thread.endPhase(reason);
         }
@@ -75,7 +75,7 @@ public final class RequestLoad {
      */
     public void ended(HttpServerExchange exchange, Caller caller, String route, String path, int status, long nanos) {
         counts.count(caller, () -> Subject.of(exchange, path));
-        RequestThread thread = exchange.getAttachment(Request.THREAD);
+        TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null && nanos >= slowNanos && !thread.lasts()) {
             thread.end(Wait.CLIENT, nanos);
             slow.add(() -> String.format(
@@ -91,7 +91,7 @@ public final class RequestLoad {
         }
     }
 
-    private static String waits(RequestThread thread) {
+    private static String waits(TimedRequest thread) {
         return thread.waits().entrySet().stream()
                 .filter(wait -> wait.getValue() >= 1_000_000)
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))

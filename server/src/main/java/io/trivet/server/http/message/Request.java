@@ -1,7 +1,7 @@
 package io.trivet.server.http.message;
 
 import io.trivet.server.auth.Authorization;
-import io.trivet.server.concurrent.RequestThread;
+import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A request as the endpoints see it. Every accessor checks what it reads, and throws a 400 if that is not valid. */
 public final class Request {
     /** Where a request has it, it stands for the I/O thread. */
-    public static final AttachmentKey<RequestThread> THREAD = AttachmentKey.create(RequestThread.class);
+    public static final AttachmentKey<TimedRequest> THREAD = AttachmentKey.create(TimedRequest.class);
 
     private static final int REVISION_DIGITS = 20;
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
@@ -86,7 +86,7 @@ public final class Request {
 
     /** The I/O thread of the connection. An answer that is sent from there wakes no other thread. */
     public Executor executor() {
-        RequestThread thread = exchange.getAttachment(THREAD);
+        TimedRequest thread = exchange.getAttachment(THREAD);
         return thread == null ? exchange.getIoThread() : thread;
     }
 
@@ -245,7 +245,7 @@ public final class Request {
 
     /** The client has asked for an answer that takes its time. */
     public static void expectToLast(HttpServerExchange exchange) {
-        RequestThread thread = exchange.getAttachment(THREAD);
+        TimedRequest thread = exchange.getAttachment(THREAD);
         if (thread != null) {
             thread.expectToLast();
         }

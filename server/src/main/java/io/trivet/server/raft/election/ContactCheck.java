@@ -2,7 +2,7 @@ package io.trivet.server.raft.election;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Member;
@@ -10,14 +10,14 @@ import java.util.List;
 
 /** Finds out this node's {@link Contact}. Used by one thread. */
 final class ContactCheck {
-    private final Cluster cluster;
+    private final RaftContext context;
     private final Voter voter;
 
     /** What this node had applied at the last check. */
     private long applied = -1;
 
-    ContactCheck(Cluster cluster, Voter voter) {
-        this.cluster = cluster;
+    ContactCheck(RaftContext context, Voter voter) {
+        this.context = context;
         this.voter = voter;
     }
 
@@ -28,8 +28,8 @@ final class ContactCheck {
             return mayHaveMajority() ? Contact.CUT_OFF : Contact.NO_MAJORITY;
         }
         long before = applied;
-        applied = cluster.raftStatus().appliedIndex();
-        return leader.equals(voter.self()) || follows(cluster.ask().join(), before, applied)
+        applied = context.raftState().appliedIndex();
+        return leader.equals(voter.self()) || follows(context.ask().join(), before, applied)
                 ? Contact.LEADER
                 : Contact.CUT_OFF;
     }
@@ -48,9 +48,9 @@ final class ContactCheck {
     }
 
     private boolean mayHaveMajority() {
-        String self = cluster.self();
-        Member own = cluster.members().current().member(self);
-        List<Address> others = cluster.members().otherVoters(self);
+        String self = context.self();
+        Member own = context.members().current().member(self);
+        List<Address> others = context.members().otherVoters(self);
         int all = others.size() + (own == null || own.observer() ? 0 : 1);
         long running =
                 others.stream().filter(other -> !ProcessCheck.hasEnded(other)).count();

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
 import java.time.Duration;
@@ -19,19 +19,19 @@ import java.util.function.LongSupplier;
 public final class Elections implements AutoCloseable {
     private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(1);
 
-    private final Cluster cluster;
+    private final RaftContext context;
     private final Voter voter;
     private final EarlyElection election;
     private final ContactCheck contact;
     private final TimerThread thread;
     private volatile boolean isClosed;
 
-    private Elections(NodeConfig.Raft config, Cluster cluster, Voter voter) {
-        this.cluster = cluster;
+    private Elections(NodeConfig.Raft config, RaftContext context, Voter voter) {
+        this.context = context;
         this.voter = voter;
-        this.contact = new ContactCheck(cluster, voter);
-        this.thread = cluster.scheduler().timer("trivet-election");
-        LongSupplier nanoTime = cluster.scheduler()::nanoTime;
+        this.contact = new ContactCheck(context, voter);
+        this.thread = context.scheduler().timer("trivet-election");
+        LongSupplier nanoTime = context.scheduler()::nanoTime;
         this.election = new EarlyElection(
                 voter,
                 this::hasEnded,
@@ -42,9 +42,9 @@ public final class Elections implements AutoCloseable {
     }
 
     public static Elections open(
-            NodeConfig.Raft config, Cluster cluster, RaftStorage storage, LeaderConnection connection) {
+            NodeConfig.Raft config, RaftContext context, RaftStorage storage, LeaderConnection connection) {
         Elections opened =
-                new Elections(config, cluster, new JRaftVoter((NodeImpl) cluster.jraft(), storage, connection));
+                new Elections(config, context, new JRaftVoter((NodeImpl) context.jraft(), storage, connection));
         connection.onLost(() -> opened.after(0, opened.election::connectionLost));
         opened.thread.every(CONNECT_INTERVAL, opened::connect);
         return opened;
@@ -67,10 +67,10 @@ public final class Elections implements AutoCloseable {
     }
 
     private boolean hasEnded(PeerId leader, long term) {
-        Address address = cluster.members().raftAddress(leader);
+        Address address = context.members().raftAddress(leader);
         boolean ended = address != null && ProcessCheck.hasEnded(address);
         if (ended) {
-            cluster.leadership().leaderEnded(term);
+            context.leadership().leaderEnded(term);
         }
         return ended;
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * must not be blocked.
  */
 public final class ClusterAdmin {
-    private final Cluster cluster;
+    private final RaftContext context;
     private final Members members;
     private final VoterReconciler voters;
     private final MemberChanges changes;
@@ -45,13 +45,13 @@ public final class ClusterAdmin {
     private final BiFunction<Integer, Deadline, CompletableFuture<Void>> requireLevel;
 
     private ClusterAdmin(
-            Cluster cluster,
+            RaftContext context,
             VoterReconciler voters,
             MemberChanges changes,
             LeadershipTransfer transfer,
             BiFunction<Integer, Deadline, CompletableFuture<Void>> requireLevel) {
-        this.cluster = cluster;
-        this.members = cluster.members();
+        this.context = context;
+        this.members = context.members();
         this.voters = voters;
         this.changes = changes;
         this.transfer = transfer;
@@ -65,24 +65,24 @@ public final class ClusterAdmin {
      * @param thread for calls that JRaft may block
      */
     public static ClusterAdmin open(
-            Cluster cluster,
+            RaftContext context,
             IntSupplier level,
             BiFunction<Integer, Deadline, CompletableFuture<Void>> requireLevel,
             BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose,
             TimerThread thread) {
-        Supplier<Membership> members = cluster.members()::current;
+        Supplier<Membership> members = context.members()::current;
         VoterReconciler voters = new VoterReconciler(
-                cluster.scheduler(),
-                cluster.jraft(),
+                context.scheduler(),
+                context.jraft(),
                 members,
-                cluster.leadership(),
-                member -> cluster.probe().statusOf(Members.addressed(member)),
+                context.leadership(),
+                member -> context.probe().statusOf(Members.addressed(member)),
                 propose,
                 thread);
         MemberChanges changes =
-                new MemberChanges(members, level, cluster.leadership(), voters, cluster.probe(), propose, thread);
-        LeadershipTransfer transfer = new LeadershipTransfer(cluster.jraft(), cluster.raftStatus(), thread);
-        return new ClusterAdmin(cluster, voters, changes, transfer, requireLevel);
+                new MemberChanges(members, level, context.leadership(), voters, context.probe(), propose, thread);
+        LeadershipTransfer transfer = new LeadershipTransfer(context.jraft(), context.raftState(), thread);
+        return new ClusterAdmin(context, voters, changes, transfer, requireLevel);
     }
 
     /** Keeps the voters as the members say, on the leader. Has to run at intervals, on the thread given to {@link #open}. */
@@ -92,17 +92,17 @@ public final class ClusterAdmin {
 
     /** Whether this node leads the cluster, as far as it knows. */
     public boolean isLeader() {
-        return cluster.jraft().isLeader(false);
+        return context.jraft().isLeader(false);
     }
 
     /** The latest Raft term that this node has seen a leader of, 0 before the first. */
     public long term() {
-        return cluster.leadership().term();
+        return context.leadership().term();
     }
 
     /** What this node says of itself. */
     public MemberStatus own() {
-        return cluster.status().get();
+        return context.status().get();
     }
 
     /** The members, as this node knows them. */
@@ -117,26 +117,26 @@ public final class ClusterAdmin {
         boolean isAway = found != null && known.index() > 0 && found.instance().isEmpty();
         return !isAway
                 && !members.isObserver(member.id())
-                && cluster.leadership().hasVote(PeerIds.of(member.raft()));
+                && context.leadership().hasVote(PeerIds.of(member.raft()));
     }
 
     /** The node id of the leader; null when this node knows none. */
     public @Nullable String leader() {
-        return members.nodeId(cluster.raftStatus().leader());
+        return members.nodeId(context.raftState().leader());
     }
 
     /** Why other members did not answer this node's last requests; empty when they did. */
     public String troubles() {
         List<Address> others = members.list().stream()
-                .filter(member -> !member.id().equals(cluster.self()))
+                .filter(member -> !member.id().equals(context.self()))
                 .map(Member::raft)
                 .toList();
-        return cluster.transport().troubles(others);
+        return context.transport().troubles(others);
     }
 
     /** Asks every member for its status; completes within about half a second and never fails. */
     public CompletableFuture<ClusterStatus> status() {
-        return cluster.ask();
+        return context.ask();
     }
 
     /** Whether there is a member with that id, as far as this node knows. */
@@ -173,8 +173,8 @@ public final class ClusterAdmin {
             return CompletableFuture.completedFuture(null);
         }
         Duration half = Duration.ofMillis(deadline.remainingMillis() / 2); // a member may be down
-        return Deadline.after(half, cluster.scheduler())
-                .bound(cluster.ask(), () -> new UnknownOutcomeException("a member does not answer"))
+        return Deadline.after(half, context.scheduler())
+                .bound(context.ask(), () -> new UnknownOutcomeException("a member does not answer"))
                 .handle((status, late) -> late == null ? successor(status) : PeerId.ANY_PEER)
                 .thenCompose(to -> transfer.start(to, deadline));
     }
@@ -273,14 +273,14 @@ public final class ClusterAdmin {
     /** @param here what to do if this node leads */
     private CompletableFuture<Void> byLeader(
             PeerRequest.Kind kind, byte[] body, Supplier<CompletableFuture<Void>> here, Deadline deadline) {
-        PeerId leader = cluster.raftStatus().leader();
+        PeerId leader = context.raftState().leader();
         Address address = members.raftAddress(leader);
         if (leader == null || address == null) {
             return failed(Reason.NO_LEADER, "the cluster has no leader now");
         }
-        return leader.equals(cluster.jraft().getNodeId().getPeerId())
+        return leader.equals(context.jraft().getNodeId().getPeerId())
                 ? here.get()
-                : cluster.transport().ask(address, kind, body, deadline).thenAccept(ClusterAdmin::requireAgreed);
+                : context.transport().ask(address, kind, body, deadline).thenAccept(ClusterAdmin::requireAgreed);
     }
 
     private static void requireAgreed(PeerResponse response) {

@@ -27,13 +27,13 @@ final class LeadershipTransfer {
     private static final int MAX_POLLS_ALONE = 40;
 
     private final Node node;
-    private final RaftStatus raftStatus;
+    private final CachedRaftState raftState;
     private final TimerThread thread;
 
     /** @param thread one that JRaft may block */
-    LeadershipTransfer(Node node, RaftStatus raftStatus, TimerThread thread) {
+    LeadershipTransfer(Node node, CachedRaftState raftState, TimerThread thread) {
         this.node = node;
-        this.raftStatus = raftStatus;
+        this.raftState = raftState;
         this.thread = thread;
     }
 
@@ -79,7 +79,7 @@ final class LeadershipTransfer {
 
     /** @param alone for how many polls there has been no majority */
     private void poll(CompletableFuture<Void> done, int[] alone) {
-        PeerId leader = raftStatus.leader();
+        PeerId leader = raftState.leader();
         if (node.isLeader(false)) {
             // JRaft gives up after an election timeout, and this node goes on as leader.
             done.completeExceptionally(new UnavailableException(

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /** This node's status, as it reports it to other members. Thread-safe; does not block. */
 final class OwnStatus implements Supplier<MemberStatus> {
     private final Node node;
-    private final RaftStatus raftStatus;
+    private final CachedRaftState raftState;
     private final Leadership leadership;
     private final boolean founder;
     private final Store store;
@@ -29,7 +29,7 @@ final class OwnStatus implements Supplier<MemberStatus> {
      */
     OwnStatus(
             Node node,
-            RaftStatus raftStatus,
+            CachedRaftState raftState,
             Leadership leadership,
             boolean founder,
             Store store,
@@ -38,7 +38,7 @@ final class OwnStatus implements Supplier<MemberStatus> {
             Supplier<String> shortage,
             Supplier<Loading> loading) {
         this.node = node;
-        this.raftStatus = raftStatus;
+        this.raftState = raftState;
         this.leadership = leadership;
         this.founder = founder;
         this.store = store;
@@ -53,9 +53,9 @@ final class OwnStatus implements Supplier<MemberStatus> {
         return new MemberStatus(
                 role(),
                 leadership.term(),
-                leadership.nodeId(raftStatus.leader()),
-                Math.max(raftStatus.appliedIndex(), store.appliedIndex()),
-                Math.max(raftStatus.committedIndex(), store.appliedIndex()),
+                leadership.nodeId(raftState.leader()),
+                Math.max(raftState.appliedIndex(), store.appliedIndex()),
+                Math.max(raftState.committedIndex(), store.appliedIndex()),
                 store.revision(),
                 version,
                 holdsLevel && store.revision() > 0

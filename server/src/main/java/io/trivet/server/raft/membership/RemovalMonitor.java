@@ -22,7 +22,7 @@ public final class RemovalMonitor implements Runnable {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final int MAX_RUNS_WITHOUT_LEADER = 3;
 
-    private final Cluster cluster;
+    private final RaftContext context;
     private final Members members;
     private final DataFolder folder;
     private final Executor thread;
@@ -36,9 +36,9 @@ public final class RemovalMonitor implements Runnable {
      * @param thread may write to the disk
      * @param fatal ends the node then
      */
-    public RemovalMonitor(Cluster cluster, DataFolder folder, Executor thread, FatalErrorHandler fatal) {
-        this.cluster = cluster;
-        this.members = cluster.members();
+    public RemovalMonitor(RaftContext context, DataFolder folder, Executor thread, FatalErrorHandler fatal) {
+        this.context = context;
+        this.members = context.members();
         this.folder = folder;
         this.thread = thread;
         this.fatal = fatal;
@@ -49,12 +49,12 @@ public final class RemovalMonitor implements Runnable {
         // A leader that removes itself leads until the others have a leader of their own (Ongaro's dissertation,
         // 4.2.2).
         if (members.current().removed().contains(members.instance())
-                && !cluster.jraft().isLeader(false)) {
+                && !context.jraft().isLeader(false)) {
             reportRemoved();
-        } else if (cluster.raftStatus().leader() != null) {
+        } else if (context.raftState().leader() != null) {
             withoutLeader = 0;
             log = new RepeatFilter();
-            if (cluster.status().get().waitsForSpace()) {
+            if (context.status().get().waitsForSpace()) {
                 askOthers();
             }
         } else if (++withoutLeader >= MAX_RUNS_WITHOUT_LEADER) {
@@ -65,19 +65,19 @@ public final class RemovalMonitor implements Runnable {
 
     /** Logs why the last requests were not answered, each reason once. */
     private void logTroubles() {
-        String troubles = cluster.transport()
+        String troubles = context.transport()
                 .troubles(members.list().stream().map(NodeConfig.Member::raft).toList());
-        String line = cluster.self() + " knows no leader: " + troubles;
+        String line = context.self() + " knows no leader: " + troubles;
         if (!troubles.isEmpty() && log.isNew(line)) {
             LOG.warn(line);
         }
     }
 
     private void askOthers() {
-        Deadline deadline = Deadline.after(PATIENCE, cluster.scheduler());
+        Deadline deadline = Deadline.after(PATIENCE, context.scheduler());
         for (NodeConfig.Member member : members.list()) {
-            if (!member.id().equals(cluster.self())) {
-                cluster.transport().introduction(member.raft(), deadline).thenAccept(introduction -> {
+            if (!member.id().equals(context.self())) {
+                context.transport().introduction(member.raft(), deadline).thenAccept(introduction -> {
                     if (introduction != null
                             && introduction.confirmed()
                             && introduction.hasRemoved(members.instance())) {
@@ -96,7 +96,7 @@ public final class RemovalMonitor implements Runnable {
 
     private void end() {
         MemberCheck.noteRemoved(folder);
-        fatal.removed(cluster.self() + " was removed from the cluster, whose members are "
+        fatal.removed(context.self() + " was removed from the cluster, whose members are "
                 + members.current().members().stream().map(Member::id).toList());
     }
 }

@@ -48,7 +48,7 @@ final class ReadBarrier {
         void start(Consumer<Result> done);
     }
 
-    private record PendingRead(Deadline deadline, Executor caller, CompletableFuture<Void> future) {}
+    private record PendingRead(Deadline deadline, Executor thread, CompletableFuture<Void> future) {}
 
     private final Scheduler scheduler;
     private final Round round;
@@ -73,18 +73,18 @@ final class ReadBarrier {
      * A future that completes once a read of the store is linearizable, or fails with {@link UnavailableException}. The
      * caller has to limit its wait: after the deadline the future may never complete.
      *
-     * @param caller starts the round if this read is the first to need one; reads that arrive until then share it
+     * @param thread starts the round if this read is the first to need one; reads that arrive until then share it
      */
-    CompletableFuture<Void> await(Deadline deadline, Executor caller) {
+    CompletableFuture<Void> await(Deadline deadline, Executor thread) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         synchronized (this) {
-            waiting.add(new PendingRead(deadline, caller, future));
+            waiting.add(new PendingRead(deadline, thread, future));
             if (running) {
                 return future;
             }
             running = true;
         }
-        Threads.execute(caller, this::startRound);
+        Threads.execute(thread, this::startRound);
         return future;
     }
 
@@ -123,15 +123,15 @@ final class ReadBarrier {
      * does not wait for more readers first: that costs more than the rounds it saves.
      */
     private void startNextRound() {
-        Executor caller;
+        Executor thread;
         synchronized (this) {
             if (waiting.isEmpty()) {
                 running = false;
                 return;
             }
-            caller = waiting.get(0).caller();
+            thread = waiting.get(0).thread();
         }
-        Threads.execute(caller, this::startRound);
+        Threads.execute(thread, this::startRound);
     }
 
     private void finish(Result result, long startedAt, List<PendingRead> served) {

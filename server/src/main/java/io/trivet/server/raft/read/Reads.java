@@ -9,7 +9,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.Confirmation;
@@ -69,7 +69,7 @@ public final class Reads {
      */
     public static Reads open(
             NodeConfig.Raft config,
-            Cluster cluster,
+            RaftContext context,
             VoterReconciler voters,
             Store store,
             RaftStorage storage,
@@ -77,44 +77,44 @@ public final class Reads {
             BooleanSupplier stopped,
             TimerThread timer,
             Metrics metrics) {
-        Scheduler scheduler = cluster.scheduler();
-        Node jraft = cluster.jraft();
-        Members members = cluster.members();
+        Scheduler scheduler = context.scheduler();
+        Node jraft = context.jraft();
+        Members members = context.members();
         CommitIndex commitIndex = new CommitIndex(jraft);
         Confirmations confirmations =
-                new Confirmations(members.instance(), cluster.leadership(), voters, storage::term, commitIndex::get);
+                new Confirmations(members.instance(), context.leadership(), voters, storage::term, commitIndex::get);
         FollowerRound followerRound = new FollowerRound(
                 scheduler,
                 confirmations::own,
-                cluster.transport(),
+                context.transport(),
                 storage.commitIndexAdvancer(),
                 progress.indexes(),
                 config.readRoundTimeout());
         LeaderRound leaderRound = new LeaderRound(
                 scheduler,
                 confirmations,
-                () -> members.otherVoters(cluster.self()),
-                cluster.transport(),
+                () -> members.otherVoters(context.self()),
+                context.transport(),
                 progress.indexes(),
                 VOTER_PATIENCE,
                 config.readRoundTimeout());
         JRaftRound jraftRound = new JRaftRound(
-                scheduler, jraft, jraft.getNodeId().getPeerId(), cluster.leadership(), config.readRoundTimeout());
+                scheduler, jraft, jraft.getNodeId().getPeerId(), context.leadership(), config.readRoundTimeout());
         ReadRound round = new ReadRound(
                 scheduler,
                 jraft,
-                cluster.raftStatus()::leader,
+                context.raftState()::leader,
                 (leader, done) -> followerRound.start(members.raftAddress(leader), done),
                 leaderRound,
                 jraftRound,
                 stopped,
                 config.electionTimeout());
-        cluster.leadership().onSuccession(round::leaderReplaced);
+        context.leadership().onSuccession(round::leaderReplaced);
         ReadMetrics readMetrics = new ReadMetrics(metrics);
         ReadBarrier barrier = new ReadBarrier(scheduler, readMetrics.timed(scheduler, round), timer::soon);
         Reads reads = new Reads(
                 jraft,
-                cluster.raftStatus()::leader,
+                context.raftState()::leader,
                 store,
                 barrier,
                 confirmations,
@@ -137,8 +137,8 @@ public final class Reads {
     }
 
     /** See {@link ReplicatedLog#readBarrier}. */
-    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
-        return deadline.bound(barrier.await(deadline, caller), this::late);
+    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
+        return deadline.bound(barrier.await(deadline, thread), this::late);
     }
 
     /** A client goes to another node if this one has no leader, but not because it gave a call too little time. */
@@ -184,13 +184,13 @@ public final class Reads {
      * See {@link ReplicatedLog#loggedRevision}. A leader has applied what it has acknowledged. A follower learns later that
      * its last entries are committed, so it asks. Another leader may put other entries in their place.
      */
-    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller) {
+    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = confirmations.own().term();
         long last = lastSynced.getAsLong();
         if (node.isLeader(false) || progress.hasApplied(last)) {
             return CompletableFuture.completedFuture(store.revision());
         }
-        return readBarrier(deadline, caller)
+        return readBarrier(deadline, thread)
                 .thenCompose(confirmed -> progress.indexes().awaitUntil(deadline, last))
                 .thenApply(applied -> {
                     if (confirmations.own().term() != term) {

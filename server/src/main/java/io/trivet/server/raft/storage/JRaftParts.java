@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the parts of a JRaft node: its log is a {@link RaftLog}, a {@link RaftMeta} holds its term and vote,
+ * Creates the parts of a JRaft node: its log is a {@link JRaftLogStorage}, a {@link RaftMeta} holds its term and vote,
  * {@link SnapshotFolders} copies its snapshots, and {@link PeerConnections} lead to the other members.
  */
 final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwork.ConnectionSource {
@@ -31,7 +31,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     private final BooleanSupplier isNew;
     private final AtomicLong term = new AtomicLong();
     private final CommitIndexAdvancer commitIndexAdvancer = new CommitIndexAdvancer();
-    private volatile @Nullable RaftLog log;
+    private volatile @Nullable JRaftLogStorage log;
 
     /**
      * @param connections to other members; null for a node that contacts no others
@@ -59,7 +59,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        log = new RaftLog(scheduler, Path.of(uri), metrics, commitIndexAdvancer);
+        log = new JRaftLogStorage(scheduler, Path.of(uri), metrics, commitIndexAdvancer);
         return log;
     }
 
@@ -84,7 +84,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     }
 
     /** The log, once JRaft has opened it. */
-    RaftLog log() {
+    JRaftLogStorage log() {
         return Objects.requireNonNull(log);
     }
 

@@ -111,22 +111,22 @@ public final class RaftStorage implements AutoCloseable {
         return parts.log();
     }
 
-    /** See {@link RaftLog#awaitSynced}. */
+    /** See {@link JRaftLogStorage#awaitSynced}. */
     public void awaitSynced(long index, long term) {
         parts.log().awaitSynced(index, term);
     }
 
-    /** See {@link RaftLog#isWriting}. */
+    /** See {@link JRaftLogStorage#isWriting}. */
     public boolean isWriting() {
         return parts.log().isWriting();
     }
 
-    /** See {@link RaftLog#writingNanos}. */
+    /** See {@link JRaftLogStorage#writingNanos}. */
     public long writingNanos() {
         return parts.log().writingNanos();
     }
 
-    /** See {@link RaftLog#holdsUpFor}. */
+    /** See {@link JRaftLogStorage#holdsUpFor}. */
     public long holdsUpFor(long committed) {
         return parts.log().holdsUpFor(committed);
     }

@@ -61,14 +61,14 @@ final class LocalProposer {
      * or this node stops leading, whatever the deadline.
      *
      * @param writes one, or several that may share an entry
-     * @param caller as in {@link WriteBatcher#add}
+     * @param thread as in {@link WriteBatcher#add}
      */
-    public CompletableFuture<List<Outcome>> propose(List<Write> writes, Deadline deadline, Executor caller) {
+    public CompletableFuture<List<Outcome>> propose(List<Write> writes, Deadline deadline, Executor thread) {
         if (needTime(writes) && !time.isLeading()) {
             return CompletableFuture.failedFuture(
                     new UnavailableException(Reason.NO_LEADER, "this node does not lead yet"));
         }
-        return batcher.add(writes, deadline, caller);
+        return batcher.add(writes, deadline, thread);
     }
 
     private static boolean needTime(List<Write> writes) {

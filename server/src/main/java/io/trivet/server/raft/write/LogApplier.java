@@ -37,7 +37,7 @@ public final class LogApplier extends StateMachineAdapter {
 
     private static final int MAX_BATCH_BYTES = 8 << 20;
 
-    /** Waits until this node's log has synced an entry; see {@link io.trivet.server.raft.storage.RaftLog#awaitSynced}. */
+    /** Waits until this node's log has synced an entry; see {@link io.trivet.server.raft.storage.JRaftLogStorage#awaitSynced}. */
     @FunctionalInterface
     public interface Synced {
         void await(long index, long term);

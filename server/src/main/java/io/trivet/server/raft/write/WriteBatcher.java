@@ -110,10 +110,10 @@ final class WriteBatcher {
      * Adds writes to a batch, which is sent as soon as it is its turn.
      *
      * @param writes one, or several that may share an entry; they stay together
-     * @param caller runs the sending if the writes need not wait; what is added before it runs may go with them
+     * @param thread runs the sending if the writes need not wait; what is added before it runs may go with them
      * @return their outcomes in the same order, or the failure of their batch; may complete after the deadline
      */
-    CompletableFuture<List<Outcome>> add(List<Write> writes, Deadline deadline, Executor caller) {
+    CompletableFuture<List<Outcome>> add(List<Write> writes, Deadline deadline, Executor thread) {
         int bytes = writes.stream().mapToInt(Write::expectedBytes).sum();
         QueuedWrites added = new QueuedWrites(writes, bytes, deadline, scheduler.nanoTime(), new CompletableFuture<>());
         synchronized (this) {
@@ -125,7 +125,7 @@ final class WriteBatcher {
             }
             sendScheduled = true;
         }
-        Threads.execute(caller, this::sendReady);
+        Threads.execute(thread, this::sendReady);
         return added.outcomes();
     }
 

@@ -46,13 +46,13 @@ final class WriteForwarder {
     /**
      * Has the leader propose a write.
      *
-     * @param caller as in {@link WriteBatcher#add}
+     * @param thread as in {@link WriteBatcher#add}
      * @return its outcome; fails as {@link PeerTransport#ask}, and with {@link UnavailableException} when the leader
      *     refuses
      */
-    CompletableFuture<Outcome> send(Address leader, Write write, Deadline deadline, Executor caller) {
+    CompletableFuture<Outcome> send(Address leader, Write write, Deadline deadline, Executor thread) {
         return batchers.computeIfAbsent(leader, this::batcherFor)
-                .add(List.of(write), deadline, caller)
+                .add(List.of(write), deadline, thread)
                 .thenApply(outcomes -> outcomes.get(0))
                 .whenComplete((outcome, failure) -> metrics.ended(failure == null ? null : Threads.unwrap(failure)));
     }

@@ -3,8 +3,8 @@ package io.trivet.server.raft.write;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.RequestThread;
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
@@ -12,11 +12,11 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.membership.Cluster;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.membership.RaftStatus;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.peer.UnavailableException;
 import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.peer.UnknownOutcomeException;
@@ -53,7 +53,7 @@ public final class Writes {
 
     private final Scheduler scheduler;
     private final Node node;
-    private final RaftStatus raftStatus;
+    private final CachedRaftState raftState;
     private final Members members;
     private final ClusterLevel level;
     private final LocalProposer proposer;
@@ -75,7 +75,7 @@ public final class Writes {
     Writes(
             Scheduler scheduler,
             Node node,
-            RaftStatus raftStatus,
+            CachedRaftState raftState,
             Members members,
             ClusterLevel level,
             LocalProposer proposer,
@@ -87,7 +87,7 @@ public final class Writes {
             LongSupplier writingNanos) {
         this.scheduler = scheduler;
         this.node = node;
-        this.raftStatus = raftStatus;
+        this.raftState = raftState;
         this.members = members;
         this.level = level;
         this.proposer = proposer;
@@ -95,7 +95,7 @@ public final class Writes {
         this.metrics = metrics;
         this.maxInFlight = maxInFlight;
         this.inFlight = new Semaphore(maxInFlight);
-        this.nextLeader = new WritesWithoutLeader(raftStatus::leader, this::isStopping, soon, maxInFlight);
+        this.nextLeader = new WritesWithoutLeader(raftState::leader, this::isStopping, soon, maxInFlight);
         this.patience = patience;
         this.writingNanos = writingNanos;
     }
@@ -103,17 +103,17 @@ public final class Writes {
     /** @param timer for short pauses between log entries */
     public static Writes open(
             NodeConfig config,
-            Cluster cluster,
+            RaftContext context,
             Store store,
             RaftStorage storage,
             ClusterClock clock,
             TimerThread timer,
             Metrics metrics) {
-        Scheduler scheduler = cluster.scheduler();
-        SpaceGate gate = new SpaceGate(cluster.space()::shortage, storage.space()::compactionFreesSpace, store);
+        Scheduler scheduler = context.scheduler();
+        SpaceGate gate = new SpaceGate(context.space()::shortage, storage.space()::compactionFreesSpace, store);
         LocalProposer proposer = new LocalProposer(
                 scheduler,
-                cluster.jraft(),
+                context.jraft(),
                 Clock.systemUTC(),
                 clock,
                 store::level,
@@ -122,18 +122,18 @@ public final class Writes {
                 storage.metrics());
         ClusterLevel level = new ClusterLevel(
                 store,
-                cluster.leadership(),
+                context.leadership(),
                 cluster::ask,
                 raise -> proposer.propose(
                         List.of(raise), Deadline.after(LEVEL_CHECK_INTERVAL, scheduler), Runnable::run));
         ForwardMetrics forwardMetrics = new ForwardMetrics(metrics);
-        WriteForwarder forwarder = new WriteForwarder(scheduler, cluster.transport(), forwardMetrics);
-        cluster.leadership().onSuccession(() -> timer.after(STATUS_AGE_NANOS, forwarder::leaderReplaced));
+        WriteForwarder forwarder = new WriteForwarder(scheduler, context.transport(), forwardMetrics);
+        context.leadership().onSuccession(() -> timer.after(STATUS_AGE_NANOS, forwarder::leaderReplaced));
         return new Writes(
                 scheduler,
-                cluster.jraft(),
-                cluster.raftStatus(),
-                cluster.members(),
+                context.jraft(),
+                context.raftState(),
+                context.members(),
                 level,
                 proposer,
                 forwarder,
@@ -157,15 +157,15 @@ public final class Writes {
     }
 
     /** See {@link ReplicatedLog#propose}. */
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller) {
-        PeerId leader = raftStatus.leader();
-        return proposeTo(leader, write, deadline, caller)
+    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
+        PeerId leader = raftState.leader();
+        return proposeTo(leader, write, deadline, thread)
                 .exceptionallyCompose(failure -> repeat(
                         leader,
                         write,
                         deadline,
                         deadline.earlier(Deadline.after(patience, scheduler)),
-                        caller,
+                        thread,
                         failure));
     }
 
@@ -181,17 +181,17 @@ public final class Writes {
             Write write,
             Deadline deadline,
             Deadline until,
-            Executor caller,
+            Executor thread,
             Throwable failure) {
         Throwable cause = Threads.unwrap(failure);
         if (stopping || until.hasPassed() || !(cause instanceof UnavailableException refused) || !isOfLeader(refused)) {
             return CompletableFuture.failedFuture(cause);
         }
-        return RequestThread.timed(caller, Wait.LEADER, () -> nextLeader.await(asked, until, refused))
+        return TimedRequest.timed(thread, Wait.LEADER, () -> nextLeader.await(asked, until, refused))
                 .thenCompose(next -> {
-                    PeerId leader = raftStatus.leader();
-                    return proposeTo(leader, write, deadline, caller)
-                            .exceptionallyCompose(again -> repeat(leader, write, deadline, until, caller, again));
+                    PeerId leader = raftState.leader();
+                    return proposeTo(leader, write, deadline, thread)
+                            .exceptionallyCompose(again -> repeat(leader, write, deadline, until, thread, again));
                 });
     }
 
@@ -204,24 +204,24 @@ public final class Writes {
     }
 
     private CompletableFuture<Outcome> proposeTo(
-            @Nullable PeerId leader, Write write, Deadline deadline, Executor caller) {
+            @Nullable PeerId leader, Write write, Deadline deadline, Executor thread) {
         if (leader == null) {
             return failed(Reason.NO_LEADER, "the cluster has no leader now");
         }
         if (leader.equals(node.getNodeId().getPeerId())) {
-            return timed(caller, () -> raisedAndProposed(List.of(write), deadline, caller))
+            return timed(thread, () -> raisedAndProposed(List.of(write), deadline, thread))
                     .thenApply(outcomes -> outcomes.get(0));
         }
-        return RequestThread.timed(
-                caller,
+        return TimedRequest.timed(
+                thread,
                 Wait.LEADER,
                 () -> requireLevel(write.level(), deadline)
-                        .thenCompose(known -> admitted(1, deadline, () -> forward(leader, write, deadline, caller))));
+                        .thenCompose(known -> admitted(1, deadline, () -> forward(leader, write, deadline, thread))));
     }
 
     /** A write waits for the disk while this node's log is writing, and otherwise for the other members. */
-    private <T> CompletableFuture<T> timed(Executor caller, Supplier<CompletableFuture<T>> proposal) {
-        if (!(caller instanceof RequestThread)) {
+    private <T> CompletableFuture<T> timed(Executor thread, Supplier<CompletableFuture<T>> proposal) {
+        if (!(thread instanceof TimedRequest)) {
             return proposal.get();
         }
         long begun = scheduler.nanoTime();
@@ -229,8 +229,8 @@ public final class Writes {
         return proposal.get().whenComplete((outcome, failure) -> {
             long nanos = scheduler.nanoTime() - begun;
             long disk = Math.max(0, Math.min(nanos, writingNanos.getAsLong() - writing));
-            RequestThread.waited(caller, Wait.DISK, disk);
-            RequestThread.waited(caller, Wait.MAJORITY, nanos - disk);
+            TimedRequest.waited(thread, Wait.DISK, disk);
+            TimedRequest.waited(thread, Wait.MAJORITY, nanos - disk);
         });
     }
 
@@ -250,7 +250,7 @@ public final class Writes {
                 () -> new UnavailableException(Reason.NO_LEADER, "the cluster's level was not raised in time"));
     }
 
-    private CompletableFuture<List<Outcome>> raisedAndProposed(List<Write> writes, Deadline deadline, Executor caller) {
+    private CompletableFuture<List<Outcome>> raisedAndProposed(List<Write> writes, Deadline deadline, Executor thread) {
         int needed = 0;
         for (Write write : writes) {
             needed = Math.max(needed, write.level());
@@ -260,13 +260,13 @@ public final class Writes {
                     ? level.tryToRaise()
                             .thenCompose(done -> level.precedesFirstWrite() && !level.mayRaise()
                                     ? failed(Reason.NO_LEADER, "this node does not lead yet")
-                                    : proposeHere(writes, deadline, caller))
-                    : proposeHere(writes, deadline, caller);
+                                    : proposeHere(writes, deadline, thread))
+                    : proposeHere(writes, deadline, thread);
         }
         int raised = needed;
         return required(needed, deadline)
                 .thenCompose(known -> raised <= level.current()
-                        ? proposeHere(writes, deadline, caller)
+                        ? proposeHere(writes, deadline, thread)
                         : failed(Reason.NO_LEADER, "this node does not lead yet"));
     }
 
@@ -284,11 +284,11 @@ public final class Writes {
         return proposeHere(List.of(new Write(command)), deadline, Runnable::run).thenApply(outcomes -> outcomes.get(0));
     }
 
-    private CompletableFuture<List<Outcome>> proposeHere(List<Write> writes, Deadline deadline, Executor caller) {
+    private CompletableFuture<List<Outcome>> proposeHere(List<Write> writes, Deadline deadline, Executor thread) {
         if (!node.isLeader(false)) {
             return failed(Reason.NO_LEADER, "this node does not lead");
         }
-        return admitted(writes.size(), deadline, () -> proposer.propose(writes, deadline, caller));
+        return admitted(writes.size(), deadline, () -> proposer.propose(writes, deadline, thread));
     }
 
     /**
@@ -316,13 +316,13 @@ public final class Writes {
                 () -> new UnknownOutcomeException("the deadline passed before the write was known to be applied"));
     }
 
-    private CompletableFuture<Outcome> forward(PeerId leader, Write write, Deadline deadline, Executor caller) {
+    private CompletableFuture<Outcome> forward(PeerId leader, Write write, Deadline deadline, Executor thread) {
         Address address = members.raftAddress(leader);
         if (address == null) {
             return failed(Reason.NO_LEADER, "the leader " + leader + " is not a member that this node knows");
         }
-        CompletableFuture<Outcome> sent = forwards.send(address, write, deadline, caller);
-        if (!leader.equals(raftStatus.leader())) { // it was replaced meanwhile, perhaps before the write waited for it
+        CompletableFuture<Outcome> sent = forwards.send(address, write, deadline, thread);
+        if (!leader.equals(raftState.leader())) { // it was replaced meanwhile, perhaps before the write waited for it
             forwards.leaderReplaced();
         }
         return sent;

@@ -89,15 +89,15 @@ public final class WatchService implements AutoCloseable {
      *
      * @return what the caller must close; or fails with {@link FailureException}
      */
-    public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor caller) {
+    public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor thread) {
         // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes behind it.
-        return keys.whenFresh(ReadOptions.linearizable(timeout), caller, Runnable::run, store::revision)
-                .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, patience)), caller);
+        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, store::revision)
+                .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, patience)), thread);
     }
 
     /** Where a watch of {@link #openHere} begins that is asked for now: see {@link KeyValueService#position}. */
-    public CompletableFuture<Long> here(Executor caller) {
-        return keys.position(caller);
+    public CompletableFuture<Long> here(Executor thread) {
+        return keys.position(thread);
     }
 
     /**

@@ -27,7 +27,7 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.server.raft.storage.RaftLog;
+import io.trivet.server.raft.storage.JRaftLogStorage;
 import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.server.raft.storage.WriteMetrics;
 import io.trivet.statemachine.Store;
@@ -58,14 +58,14 @@ class LogApplierTest {
     private final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> "n1");
     private final CompletableFuture<String> halted = new CompletableFuture<>();
     private Store store;
-    private RaftLog log;
+    private JRaftLogStorage log;
     private LogApplier applier;
 
     @BeforeEach
     void open() throws Exception {
         WriteMetrics metrics = new WriteMetrics(new Metrics());
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        log = new RaftLog(
+        log = new JRaftLogStorage(
                 SystemScheduler.INSTANCE,
                 Files.createDirectory(folder.resolve("log")),
                 metrics,

@@ -11,8 +11,8 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.Task;
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.RequestThread;
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.ConfigLoader;
@@ -23,7 +23,7 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.membership.RaftStatus;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -109,7 +109,7 @@ class WritesTest {
     /** The entries that are not applied yet; null while each is applied at once. */
     private List<Task> held;
 
-    private RaftStatus raftStatus;
+    private CachedRaftState raftState;
     private Store store;
     private Writes writes;
 
@@ -149,7 +149,7 @@ class WritesTest {
             byte[] outcome = OutcomeCodec.encode(List.of(new Outcome.Written(1, true)));
             return CompletableFuture.completedFuture(refusal == null ? PeerResponse.ok(outcome) : refusal);
         });
-        raftStatus = new RaftStatus(SystemScheduler.INSTANCE, jraft, new ReentrantLock(), Duration.ZERO);
+        raftState = new CachedRaftState(SystemScheduler.INSTANCE, jraft, new ReentrantLock(), Duration.ZERO);
         LocalProposer proposer = new LocalProposer(
                 SystemScheduler.INSTANCE,
                 jraft,
@@ -170,7 +170,7 @@ class WritesTest {
         writes = new Writes(
                 SystemScheduler.INSTANCE,
                 jraft,
-                raftStatus,
+                raftState,
                 members,
                 level,
                 proposer,
@@ -296,11 +296,11 @@ class WritesTest {
     }
 
     private Set<Wait> waits(Runnable meanwhile) {
-        RequestThread caller = new RequestThread(SystemScheduler.INSTANCE, Runnable::run, 0);
-        CompletableFuture<Outcome> written = writes.propose(new Write(OLD), in20Seconds(), caller);
+        TimedRequest thread = new TimedRequest(SystemScheduler.INSTANCE, Runnable::run, 0);
+        CompletableFuture<Outcome> written = writes.propose(new Write(OLD), in20Seconds(), thread);
         meanwhile.run();
         written.join();
-        Map<Wait, Long> waits = caller.waits();
+        Map<Wait, Long> waits = thread.waits();
         waits.values().removeIf(time -> time == 0);
         return waits.keySet();
     }

@@ -304,12 +304,12 @@ class WatchServiceTest {
         private volatile Duration staleness = Duration.ZERO;
 
         @Override
-        public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller) {
+        public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
+        public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
             return CompletableFuture.completedFuture(null);
         }
 
@@ -319,7 +319,7 @@ class WatchServiceTest {
         }
 
         @Override
-        public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller) {
+        public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
             return CompletableFuture.completedFuture(0L);
         }
 

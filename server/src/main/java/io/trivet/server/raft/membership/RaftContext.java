@@ -22,14 +22,14 @@ import java.util.function.Supplier;
  * @param status this node's, as it reports it to the others
  * @param space whether every member has space for more data
  */
-public record Cluster(
+public record RaftContext(
         Scheduler scheduler,
         String self,
         Node jraft,
         PeerTransport transport,
         Members members,
         Leadership leadership,
-        RaftStatus raftStatus,
+        CachedRaftState raftState,
         Supplier<MemberStatus> status,
         ClusterProbe probe,
         ClusterSpace space) {
@@ -42,7 +42,7 @@ public record Cluster(
      * @param shortage why this node has no space for more data; empty when it has
      * @param loading how much of its data has arrived, while the leader sends it
      */
-    public static Cluster open(
+    public static RaftContext open(
             Scheduler scheduler,
             NodeConfig config,
             Node jraft,
@@ -54,14 +54,14 @@ public record Cluster(
             Supplier<String> shortage,
             Supplier<Loading> loading) {
         String self = config.nodeId();
-        RaftStatus raftStatus = new RaftStatus(scheduler, jraft, StateLock.forReading(jraft), STATUS_AGE);
+        CachedRaftState raftState = new CachedRaftState(scheduler, jraft, StateLock.forReading(jraft), STATUS_AGE);
         boolean founder = !members.firstVoters().isEmpty();
         boolean holdsLevel = config.raft().holdLevel();
         OwnStatus status =
-                new OwnStatus(jraft, raftStatus, leadership, founder, store, version, holdsLevel, shortage, loading);
+                new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, shortage, loading);
         ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status);
         ClusterSpace space = new ClusterSpace(self, shortage, store::level, leadership, probe::ask);
-        return new Cluster(scheduler, self, jraft, transport, members, leadership, raftStatus, status, probe, space);
+        return new RaftContext(scheduler, self, jraft, transport, members, leadership, raftState, status, probe, space);
     }
 
     /** Asks every member for its status; see {@link ClusterProbe#ask}. */

@@ -2,21 +2,21 @@ package io.trivet.server.concurrent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.concurrent.RequestThread.Wait;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class RequestThreadTest {
+class TimedRequestTest {
     @Test
     void when_requestEnds_then_itsWaitsAreAsLongAsIt() {
         ManualScheduler scheduler = new ManualScheduler();
-        RequestThread request = new RequestThread(scheduler, Runnable::run, scheduler.nanoTime());
+        TimedRequest request = new TimedRequest(scheduler, Runnable::run, scheduler.nanoTime());
         scheduler.advance(Duration.ofNanos(10));
         request.endPhase(Wait.CLIENT);
         CompletableFuture<Void> synced = new CompletableFuture<>();
-        RequestThread.timed(request, Wait.DISK, () -> synced);
+        TimedRequest.timed(request, Wait.DISK, () -> synced);
         scheduler.advance(Duration.ofNanos(20));
         synced.complete(null);
         scheduler.advance(Duration.ofNanos(5));
@@ -29,8 +29,8 @@ class RequestThreadTest {
     @Test
     void when_anOperationEndsBeforeItsFutureIsThere_then_itsTimeCounts() {
         ManualScheduler scheduler = new ManualScheduler();
-        RequestThread request = new RequestThread(scheduler, Runnable::run, scheduler.nanoTime());
-        RequestThread.timed(request, Wait.LEADER, () -> {
+        TimedRequest request = new TimedRequest(scheduler, Runnable::run, scheduler.nanoTime());
+        TimedRequest.timed(request, Wait.LEADER, () -> {
             scheduler.advance(Duration.ofNanos(20));
             return CompletableFuture.completedFuture(null);
         });

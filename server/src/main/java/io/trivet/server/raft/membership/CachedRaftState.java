@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; nothing blocks.
  */
-public final class RaftStatus {
+public final class CachedRaftState {
     private final Scheduler scheduler;
     private final Node node;
     private final Lock lock;
@@ -28,7 +28,7 @@ public final class RaftStatus {
      * @param lock the one that JRaft takes to read the node's state
      * @param maxAge of the copy, for a caller that can update it
      */
-    public RaftStatus(Scheduler scheduler, Node node, Lock lock, Duration maxAge) {
+    public CachedRaftState(Scheduler scheduler, Node node, Lock lock, Duration maxAge) {
         this.scheduler = scheduler;
         this.node = node;
         this.lock = lock;

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Entries are appended by one thread and read by any. When a call reports a failure, JRaft ends the node.
  */
-public final class RaftLog implements LogStorage {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
+public final class JRaftLogStorage implements LogStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(JRaftLogStorage.class);
     private static final LogEntryEncoder ENCODER =
             LogEntryV2CodecFactory.getInstance().encoder();
     private static final LogEntryDecoder DECODER =
@@ -77,7 +77,7 @@ public final class RaftLog implements LogStorage {
     private volatile long writingNanos;
 
     /** @param commit is notified of the entries that are on disk */
-    public RaftLog(Scheduler scheduler, Path folder, WriteMetrics metrics, CommitIndexAdvancer commit) {
+    public JRaftLogStorage(Scheduler scheduler, Path folder, WriteMetrics metrics, CommitIndexAdvancer commit) {
         this.scheduler = scheduler;
         this.folder = folder;
         this.metrics = metrics;

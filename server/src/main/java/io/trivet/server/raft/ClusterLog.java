@@ -12,15 +12,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The log as the running node provides it. */
-record JRaftLog(Writes writes, Reads reads, ClusterClock clock) implements ReplicatedLog {
+record ClusterLog(Writes writes, Reads reads, ClusterClock clock) implements ReplicatedLog {
     @Override
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor caller) {
-        return writes.propose(write, deadline, caller);
+    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
+        return writes.propose(write, deadline, thread);
     }
 
     @Override
-    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor caller) {
-        return reads.readBarrier(deadline, caller);
+    public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
+        return reads.readBarrier(deadline, thread);
     }
 
     @Override
@@ -29,8 +29,8 @@ record JRaftLog(Writes writes, Reads reads, ClusterClock clock) implements Repli
     }
 
     @Override
-    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor caller) {
-        return reads.loggedRevision(deadline, caller);
+    public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
+        return reads.loggedRevision(deadline, thread);
     }
 
     @Override

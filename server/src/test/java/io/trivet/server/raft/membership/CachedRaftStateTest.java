@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
-class RaftStatusTest {
+class CachedRaftStateTest {
     private boolean active = true;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final RaftStatus raftStatus = new RaftStatus(
+    private final CachedRaftState raftState = new CachedRaftState(
             SystemScheduler.INSTANCE,
             (Node) Proxy.newProxyInstance(
                     Node.class.getClassLoader(),
@@ -28,17 +28,17 @@ class RaftStatusTest {
 
     @Test
     void when_jraftIsInactive_then_thereIsNoLeaderAndNothingIsThrown() {
-        assertEquals(new PeerId("127.0.0.1", 2), raftStatus.leader());
-        assertEquals(7, raftStatus.appliedIndex());
+        assertEquals(new PeerId("127.0.0.1", 2), raftState.leader());
+        assertEquals(7, raftState.appliedIndex());
         active = false;
-        assertNull(raftStatus.leader());
-        assertEquals(7, raftStatus.appliedIndex());
+        assertNull(raftState.leader());
+        assertEquals(7, raftState.appliedIndex());
     }
 
     @Test
     void when_jraftHoldsItsLock_then_whatWasKnownIsAnsweredWithoutWaiting() {
         lock.lock(); // and never unlocks it
-        assertNull(CompletableFuture.supplyAsync(raftStatus::leader).join());
+        assertNull(CompletableFuture.supplyAsync(raftState::leader).join());
     }
 
     /** As JRaft answers: with an exception once the node has failed or stops. */

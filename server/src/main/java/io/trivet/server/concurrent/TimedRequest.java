@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 
 /**
  * The thread that a request came from, on which its operations go on, with a record of what the request has waited for. Operations
- * get it as their caller. The waits come one after the other, on different threads. One that goes on after the request was
+ * get it as their thread. The waits come one after the other, on different threads. One that goes on after the request was
  * answered may be missing.
  */
-public final class RequestThread implements Executor {
+public final class TimedRequest implements Executor {
     /** What a request can wait for. */
     public enum Wait {
         /** The client, until it has sent the request, or taken the answer. */
@@ -42,7 +42,7 @@ public final class RequestThread implements Executor {
     private boolean lasts;
 
     /** @param begun when the request came, by {@link Scheduler#nanoTime} */
-    public RequestThread(Scheduler scheduler, Executor thread, long begun) {
+    public TimedRequest(Scheduler scheduler, Executor thread, long begun) {
         this.scheduler = scheduler;
         this.thread = thread;
         this.start = begun;
@@ -54,9 +54,9 @@ public final class RequestThread implements Executor {
         thread.execute(task);
     }
 
-    /** Records a wait for the request that a caller stands for, if it is one. */
-    public static void waited(Executor caller, Wait reason, long nanos) {
-        if (caller instanceof RequestThread request) {
+    /** Records a wait, if the thread is that of a timed request. */
+    public static void waited(Executor thread, Wait reason, long nanos) {
+        if (thread instanceof TimedRequest request) {
             request.waits.merge(reason, nanos, Long::sum);
             request.explained += nanos;
         }
@@ -64,8 +64,8 @@ public final class RequestThread implements Executor {
 
     /** The same for the time until an operation that begins now has ended. */
     public static <T> CompletableFuture<T> timed(
-            Executor caller, Wait reason, Supplier<CompletableFuture<T>> operation) {
-        if (!(caller instanceof RequestThread request)) {
+            Executor thread, Wait reason, Supplier<CompletableFuture<T>> operation) {
+        if (!(thread instanceof TimedRequest request)) {
             return operation.get();
         }
         long since = request.scheduler.nanoTime(); // the operation may end before its future is here

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RaftLogTest {
+class JRaftLogStorageTest {
     @TempDir
     private Path folder;
 
@@ -109,21 +109,21 @@ class RaftLogTest {
     /** The leader's disk may hang at the first entry since the node has started. */
     @Test
     void when_theFirstEntryIsWritten_then_theLogTellsThatItHoldsUpWhatIsCommitted() {
-        RaftLog log = open();
+        JRaftLogStorage log = open();
         List<Long> heldUpFor = new ArrayList<>();
         log.appendEntries(List.of(entry(1, () -> heldUpFor.add(log.holdsUpFor(1)))));
         assertTrue(heldUpFor.stream().anyMatch(nanos -> nanos > 0), heldUpFor::toString);
         assertEquals(0, log.holdsUpFor(2), "nothing is being written");
         log.shutdown();
-        RaftLog again = open();
+        JRaftLogStorage again = open();
         heldUpFor.clear();
         again.appendEntries(List.of(entry(2, () -> heldUpFor.add(again.holdsUpFor(1)))));
         assertTrue(heldUpFor.stream().allMatch(nanos -> nanos == 0), heldUpFor::toString);
         again.shutdown();
     }
 
-    private RaftLog open() {
-        RaftLog log = new RaftLog(clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer());
+    private JRaftLogStorage open() {
+        JRaftLogStorage log = new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer());
         configurations = new ConfigurationManager();
         assertTrue(log.init(options()));
         return log;
