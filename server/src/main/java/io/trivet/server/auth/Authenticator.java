@@ -3,9 +3,9 @@ package io.trivet.server.auth;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.Failure.Cause;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Permissions;
@@ -246,7 +246,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private static FailureException starting() {
-        return new FailureException(new Failure.Unavailable(Cause.STARTING, "this node does not know the tokens yet"));
+        return FailureException.unavailable(Cause.STARTING, "this node does not know the tokens yet");
     }
 
     private static FailureException unauthenticated(String detail) {

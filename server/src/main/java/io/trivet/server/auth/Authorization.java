@@ -1,7 +1,7 @@
 package io.trivet.server.auth;
 
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.accounts.Permissions;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission;

@@ -2,9 +2,8 @@ package io.trivet.server.auth;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.Failure.Cause;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.AccountChange.Login;
@@ -150,8 +149,8 @@ public final class Passwords implements AutoCloseable {
             Threads.execute(threads, this::runNext);
         } else {
             dropped.secret()
-                    .completeExceptionally(new FailureException(new Failure.Unavailable(
-                            Cause.OVERLOADED, "too many passwords are being checked on this node")));
+                    .completeExceptionally(FailureException.unavailable(
+                            Cause.OVERLOADED, "too many passwords are being checked on this node"));
         }
         return task.secret();
     }

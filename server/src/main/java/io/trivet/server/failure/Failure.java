@@ -1,10 +1,23 @@
-package io.trivet.server.service;
+package io.trivet.server.failure;
 
-/** All the ways in which an operation of this package can fail, and what the caller may do in each case. */
+import io.trivet.server.concurrent.Threads;
+import org.jspecify.annotations.Nullable;
+
+/** All the ways in which an operation can fail, and what the caller may do in each case. */
 public sealed interface Failure {
 
     /** One sentence for people. */
     String detail();
+
+    /** The failure that a future has ended with; null for any other exception, which is an error in the program. */
+    static @Nullable Failure of(Throwable thrown) {
+        return Threads.unwrap(thrown) instanceof FailureException e ? e.failure() : null;
+    }
+
+    /** Why nothing happened; null unless a future has ended with {@link Unavailable}. */
+    static @Nullable Cause causeOf(Throwable thrown) {
+        return of(thrown) instanceof Unavailable unavailable ? unavailable.cause() : null;
+    }
 
     /**
      * Nothing has happened and nothing will: it is safe to try again.
@@ -13,16 +26,25 @@ public sealed interface Failure {
      */
     record Unavailable(Cause cause, String detail) implements Failure {}
 
-    /** Why nothing happened. */
+    /** Why nothing happened. Members send each other these names, so they stay. */
     enum Cause {
+        /** No leader is known, or the known one is gone and nothing was sent to it. */
         NO_LEADER,
+        /** A queue or a limit is full. */
         OVERLOADED,
+        /** A member has no space for more data. */
         OUT_OF_SPACE,
+        /** This node does not serve requests yet. */
         STARTING,
+        /** This node is shutting down. */
         STOPPING,
+        /** The member that was to take over the leadership did not. */
         TRANSFER_FAILED,
+        /** A member's build does not know what the request needs. */
         UPGRADE_ALL_MEMBERS,
+        /** A member whose build may be too old for the request does not answer. */
         MEMBER_UNREACHABLE,
+        /** This node cannot tell that its data is as fresh as the read demands. */
         TOO_STALE
     }
 

@@ -1,12 +1,12 @@
 package io.trivet.server.http;
 
-import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.concurrent.TimedRequest.Wait;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.trivet.server.http;
 
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.WatchFormat;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.watch.ChangeSet;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.Watch.Message;

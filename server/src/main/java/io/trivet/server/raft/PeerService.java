@@ -1,15 +1,15 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.ClusterAdmin;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.write.Writes;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -143,7 +143,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     }
 
     private static CompletableFuture<PeerResponse> starting() {
-        return done(PeerResponse.failed(new UnavailableException(Reason.STARTING, "the node is starting")));
+        return done(PeerResponse.failed(FailureException.unavailable(Cause.STARTING, "the node is starting")));
     }
 
     private static CompletableFuture<PeerResponse> done(PeerResponse response) {

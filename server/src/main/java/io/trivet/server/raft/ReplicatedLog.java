@@ -1,8 +1,7 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.failure.Failure;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
@@ -21,14 +20,14 @@ public interface ReplicatedLog {
      *
      * @param thread runs the task that sends the write. If it is the connection's thread, all writes that arrive
      *     before the task runs are sent together; {@code Runnable::run} sends at once
-     * @return its outcome. Fails with {@link UnavailableException} when the write was certainly not applied and never
-     *     will be, and with {@link UnknownOutcomeException} when that is not known, at the latest at the deadline
+     * @return its outcome. Fails with {@link Failure.Unavailable} when the write was certainly not applied and never
+     *     will be, and with {@link Failure.Unknown} when that is not known, at the latest at the deadline
      */
     CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread);
 
     /**
      * Completes once the store on this node holds every write that was acknowledged anywhere before this call. Fails
-     * with {@link UnavailableException} when that cannot be confirmed, at the latest at the deadline.
+     * with {@link Failure.Unavailable} when that cannot be confirmed, or with {@link Failure.Late} at the deadline.
      *
      * @param thread runs the task that begins the round. If it is the connection's thread, all reads that arrive before
      *     the task runs share the round; {@code Runnable::run} begins at once
@@ -36,7 +35,7 @@ public interface ReplicatedLog {
     CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread);
 
     /**
-     * Completes once the store on this node has reached a revision; fails with {@link UnavailableException} at the
+     * Completes once the store on this node has reached a revision; fails with {@link Failure.Late} at the
      * deadline.
      */
     CompletableFuture<Void> revisionReached(long revision, Deadline deadline);
@@ -46,7 +45,7 @@ public interface ReplicatedLog {
      * acknowledged through other nodes, as far as they have arrived here, and without those that are proposed from now on.
      *
      * @param thread as in {@link #readBarrier}
-     * @return fails with {@link UnavailableException} when that is not known by the deadline
+     * @return fails as {@link #readBarrier} when that is not known by the deadline
      */
     CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread);
 

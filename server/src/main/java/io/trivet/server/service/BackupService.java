@@ -3,9 +3,10 @@ package io.trivet.server.service;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.service.Failure.Cause;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
@@ -76,14 +77,7 @@ public final class BackupService implements AutoCloseable {
         }
         long begun = scheduler.nanoTime();
         return log.readBarrier(Deadline.after(timeout, scheduler), Runnable::run)
-                .handleAsync(
-                        (fresh, failure) -> {
-                            if (failure != null) {
-                                throw new CompletionException(FailureException.of(Threads.unwrap(failure)));
-                            }
-                            return checkpoint(begun);
-                        },
-                        thread)
+                .thenApplyAsync(fresh -> checkpoint(begun), thread)
                 .handle((backup, failure) -> {
                     if (failure == null) {
                         return backup;
@@ -94,9 +88,7 @@ public final class BackupService implements AutoCloseable {
     }
 
     private static Throwable stopped(Throwable failure) {
-        return failure instanceof RejectedExecutionException
-                ? new FailureException(new Failure.Unavailable(Cause.STOPPING, "this node is shutting down"))
-                : failure;
+        return failure instanceof RejectedExecutionException ? FailureException.stopping() : failure;
     }
 
     private Backup checkpoint(long begun) {

@@ -5,6 +5,8 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.Settings;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -92,7 +94,7 @@ public final class ClusterService {
 
     /** The state of the cluster, from all members; takes half a second at most and never fails. */
     public CompletableFuture<ClusterStatus> status() {
-        return cluster.status().handleAsync(KeyValueService::result, workers);
+        return onWorker(cluster.status());
     }
 
     /** Makes a member the leader, and completes when the cluster has its new leader. */
@@ -101,8 +103,7 @@ public final class ClusterService {
             return CompletableFuture.failedFuture(
                     new FailureException(new Failure.Invalid("unknown_member", "no member has the id " + to)));
         }
-        return cluster.transferLeadership(to, Deadline.after(timeout, scheduler))
-                .handleAsync(KeyValueService::result, workers);
+        return onWorker(cluster.transferLeadership(to, Deadline.after(timeout, scheduler)));
     }
 
     /**
@@ -118,20 +119,22 @@ public final class ClusterService {
             return CompletableFuture.failedFuture(
                     new FailureException(new Failure.Invalid("invalid_member", String.valueOf(e.getMessage()))));
         }
-        return cluster.addMember(member, observer, Deadline.after(timeout, scheduler))
-                .handleAsync(KeyValueService::result, workers);
+        return onWorker(cluster.addMember(member, observer, Deadline.after(timeout, scheduler)));
     }
 
     /** Has a member observe from now on, or vote, and completes when it does. */
     public CompletableFuture<Void> observe(String id, boolean observes, Duration timeout) {
-        return cluster.observe(id, observes, Deadline.after(timeout, scheduler))
-                .handleAsync(KeyValueService::result, workers);
+        return onWorker(cluster.observe(id, observes, Deadline.after(timeout, scheduler)));
     }
 
     /** Removes a member for ever, and completes when it does not vote any more. */
     public CompletableFuture<Void> removeMember(String id, Duration timeout) {
-        return cluster.removeMember(id, Deadline.after(timeout, scheduler))
-                .handleAsync(KeyValueService::result, workers);
+        return onWorker(cluster.removeMember(id, Deadline.after(timeout, scheduler)));
+    }
+
+    /** The cluster's futures complete on threads that must not be blocked. */
+    private <T> CompletableFuture<T> onWorker(CompletableFuture<T> operation) {
+        return operation.whenCompleteAsync((result, failure) -> {}, workers);
     }
 
     /** From now on this node reports that it is not ready, so that load balancers choose another. */

@@ -1,14 +1,16 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.TimedRequest;
-import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.server.service.Failure.Cause;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.PastRead;
 import io.trivet.statemachine.Read;
@@ -102,9 +104,9 @@ public final class KeyValueService {
         metrics.answering(ended.at());
         Outcome outcome = ended.outcome();
         if (outcome == null) {
-            throw failed(Objects.requireNonNull(ended.failure()));
+            throw new CompletionException(Threads.unwrap(Objects.requireNonNull(ended.failure())));
         } else if (outcome instanceof Outcome.OutOfSpace refusal) {
-            throw new FailureException(new Failure.Unavailable(Cause.OUT_OF_SPACE, refusal.shortage()));
+            throw FailureException.unavailable(Cause.OUT_OF_SPACE, refusal.shortage());
         }
         if (outcome.revision() > acknowledged.get()) {
             acknowledged.accumulateAndGet(outcome.revision(), Math::max);
@@ -171,13 +173,11 @@ public final class KeyValueService {
                         () -> barrier(options, deadline, thread)
                                 .thenCompose(confirmed -> minRevision(options, deadline)))
                 .thenApplyAsync(reached -> read.get(), reader)
-                .handle(KeyValueService::result)
                 .whenComplete((done, failure) -> reads.release()));
     }
 
     private static FailureException tooMany() {
-        return new FailureException(
-                new Failure.Unavailable(Cause.OVERLOADED, "too many reads are under way on this node"));
+        return FailureException.unavailable(Cause.OVERLOADED, "too many reads are under way on this node");
     }
 
     /** The cluster's time, by which records and leases end. */
@@ -209,10 +209,10 @@ public final class KeyValueService {
             return ownWrites(deadline, thread);
         }
         return log.readBarrier(deadline, thread).exceptionally(failure -> {
-            throw new FailureException(new Failure.Unavailable(
+            throw FailureException.unavailable(
                     Cause.TOO_STALE,
                     "this node cannot tell that its data is at most " + maxStale.toMillis() + " ms old: "
-                            + Threads.unwrap(failure).getMessage()));
+                            + Threads.unwrap(failure).getMessage());
         });
     }
 
@@ -243,7 +243,7 @@ public final class KeyValueService {
             byte[] key, ReadOptions options, long begun, Executor thread, @Nullable Throwable failure) {
         if (failure != null) {
             TimedRequest.waited(thread, Wait.BARRIER, scheduler.nanoTime() - begun);
-            return CompletableFuture.failedFuture(failed(failure));
+            return CompletableFuture.failedFuture(Threads.unwrap(failure));
         }
         if (options.consistency() == Consistency.LINEARIZABLE) {
             TimedRequest.waited(thread, Wait.BARRIER, metrics.barrier(begun));
@@ -299,8 +299,7 @@ public final class KeyValueService {
             return read.get();
         } catch (StoreException e) {
             fatal.halt("the store cannot be read: " + e.getMessage(), e);
-            throw new FailureException(
-                    new Failure.Unavailable(Cause.STOPPING, "the store cannot be read, and this node ends"));
+            throw FailureException.unavailable(Cause.STOPPING, "the store cannot be read, and this node ends");
         }
     }
 
@@ -319,17 +318,5 @@ public final class KeyValueService {
                     "revision " + revision + " does not exist yet; the newest is " + future.revision()));
         }
         throw new AssertionError(past);
-    }
-
-    /** Returns a result, or throws the failure in the terms of this package. */
-    static <T> T result(T value, Throwable failure) {
-        if (failure == null) {
-            return value;
-        }
-        throw failed(failure);
-    }
-
-    private static CompletionException failed(Throwable failure) {
-        return new CompletionException(FailureException.of(Threads.unwrap(failure)));
     }
 }

@@ -2,7 +2,8 @@ package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.service.Failure.Cause;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
@@ -138,9 +139,9 @@ public final class ListService implements AutoCloseable {
         long newest = 0;
         while (true) {
             if (stopping) {
-                throw new FailureException(new Failure.Unavailable(Cause.STOPPING, "this node is shutting down"));
+                throw FailureException.stopping();
             } else if (deadline != null && deadline.hasPassed()) {
-                throw new FailureException(new Failure.Late("the list was not ready within the request's timeout"));
+                throw FailureException.late("the list was not ready within the request's timeout");
             }
             ListRequest now = next;
             ListResult.Page page = found(keys.fromStore(() -> source.apply(now)));

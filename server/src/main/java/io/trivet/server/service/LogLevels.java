@@ -4,6 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Selection;

@@ -3,6 +3,7 @@ package io.trivet.server.service;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import java.nio.ByteBuffer;

@@ -2,7 +2,8 @@ package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.service.Failure.Cause;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -90,7 +91,7 @@ abstract class WaitingRequest<T> {
 
     /** Tries again after the next change, or at the deadline. */
     final void awaitChange(Deadline deadline) {
-        deadline.bound(woken, () -> new FailureException(new Failure.Late("nothing has changed")))
+        deadline.bound(woken, () -> FailureException.late("nothing has changed"))
                 .whenComplete((done, late) -> {
                     changes.remove(key, wake);
                     Threads.execute(thread, this::run);
@@ -107,6 +108,6 @@ abstract class WaitingRequest<T> {
     }
 
     static FailureException unavailable(Cause cause, String detail) {
-        return new FailureException(new Failure.Unavailable(cause, detail));
+        return FailureException.unavailable(cause, detail);
     }
 }

@@ -1,7 +1,7 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.server.service.Failure.Cause;
+import io.trivet.server.failure.Failure.Cause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

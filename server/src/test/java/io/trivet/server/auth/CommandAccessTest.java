@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.accounts.Permissions;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.peer.UnavailableException;
 import io.trivet.server.service.AppliedLog;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
@@ -84,7 +84,7 @@ class OpenAccessTest {
     @Test
     void when_streamsBeginWithoutALeader_then_oneReadConfirmsThemAllLater() {
         List<Authorization> streams = List.of(stream(), stream(), stream());
-        barriers.remove().completeExceptionally(new UnavailableException(UnavailableException.Reason.NO_LEADER, ""));
+        barriers.remove().completeExceptionally(FailureException.noLeader(""));
         assertTrue(streams.stream().allMatch(Authorization::isCurrent));
         barriers.remove().complete(null);
         assertEquals(0, barriers.size());

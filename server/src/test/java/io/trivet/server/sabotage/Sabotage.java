@@ -15,7 +15,7 @@ enum Sabotage {
     READS_WITHOUT_BARRIER(ReadsWithoutBarrier.class, "io.trivet.server.service.KeyValueService", named("barrier")),
     READ_JOINS_ROUND(ReadJoinsRound.class, "io.trivet.server.raft.read.ReadBarrier", named("finish")),
     FORWARDS_TWICE(ForwardsTwice.class, "io.trivet.server.raft.peer.PeerTransport", named("ask")),
-    UNKNOWN_AS_NOT_APPLIED(UnknownAsNotApplied.class, "io.trivet.server.service.FailureException", named("of")),
+    UNKNOWN_AS_NOT_APPLIED(UnknownAsNotApplied.class, "io.trivet.server.failure.FailureException", named("unknown")),
     APPLIED_TWICE(
             AppliedTwice.class,
             "io.trivet.statemachine.storage.Meta",

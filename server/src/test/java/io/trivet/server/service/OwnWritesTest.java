@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -45,7 +45,7 @@ class OwnWritesTest {
         @Override
         public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
             barriers++;
-            return deadline.bound(new CompletableFuture<>(), () -> new UnavailableException(Reason.BEHIND, "late"));
+            return deadline.bound(new CompletableFuture<>(), () -> FailureException.late("late"));
         }
 
         @Override

@@ -3,11 +3,11 @@ package io.trivet.simulation.raft;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.Leadership;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
@@ -121,14 +121,11 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 ? CompletableFuture.failedFuture(noLeader("the cluster has no leader now"))
                 : deadline.bound(
                         leader == member ? append(write) : forward(leader, write),
-                        () -> new UnknownOutcomeException(
-                                "the deadline passed before the write was known to be applied"));
+                        () -> FailureException.unknown("the deadline passed before the write was known to be applied"));
         attempt.whenComplete((done, failure) -> {
             if (failure == null) {
                 outcome.complete(done);
-            } else if (failure instanceof UnavailableException refused
-                    && refused.reason() == Reason.NO_LEADER
-                    && !patience.hasPassed()) {
+            } else if (Failure.causeOf(failure) == Cause.NO_LEADER && !patience.hasPassed()) {
                 scheduler.after(RETRY_NANOS, () -> propose(write, deadline, patience, outcome));
             } else {
                 outcome.completeExceptionally(failure);
@@ -157,7 +154,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                                     }))));
         });
         return Deadline.after(SILENCE, scheduler)
-                .bound(answer, () -> new UnknownOutcomeException("the connection to the leader was lost"));
+                .bound(answer, () -> FailureException.unknown("the connection to the leader was lost"));
     }
 
     /** Appends a write if this node leads. Completes when it is applied here, or this node leads no more. */
@@ -171,7 +168,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
             return CompletableFuture.failedFuture(noLeader("this node does not lead yet"));
         } else if (write.level() > highest) {
             return CompletableFuture.failedFuture(
-                    new UnavailableException(Reason.UPGRADE_ALL_MEMBERS, "a member does not understand the write"));
+                    FailureException.unavailable(Cause.UPGRADE_ALL_MEMBERS, "a member does not understand the write"));
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         if (isRaised) {
@@ -216,8 +213,8 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                         .collect(Collectors.joining(", ")));
     }
 
-    private static UnavailableException noLeader(String why) {
-        return new UnavailableException(Reason.NO_LEADER, why);
+    private static FailureException noLeader(String why) {
+        return FailureException.noLeader(why);
     }
 
     // What the member tells, on the apply thread
@@ -268,7 +265,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         appended.clear();
         lost.forEach(entry -> entry.outcomes()
                 .forEach(outcome -> outcome.completeExceptionally(
-                        new UnknownOutcomeException("the leader could not finish the write"))));
+                        FailureException.unknown("the leader could not finish the write"))));
         proposer.execute(this::appendNext);
     }
 
@@ -280,9 +277,9 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         thread.execute(() -> startRound(deadline, fresh));
         return deadline.bound(
                 fresh,
-                () -> new UnavailableException(
-                        member.leader() == null ? Reason.NO_LEADER : Reason.BEHIND,
-                        "the read was not confirmed in time"));
+                () -> member.leader() == null
+                        ? noLeader("the read was not confirmed in time")
+                        : FailureException.late("the read was not confirmed in time"));
     }
 
     private void startRound(Deadline deadline, CompletableFuture<Void> fresh) {
@@ -346,8 +343,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     public CompletableFuture<Void> revisionReached(long revision, Deadline deadline) {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         await(() -> store.revision() >= revision, reached);
-        return deadline.bound(
-                reached, () -> new UnavailableException(Reason.BEHIND, "this node did not reach the revision"));
+        return deadline.bound(reached, () -> FailureException.late("this node did not reach the revision"));
     }
 
     @Override
@@ -361,8 +357,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         return readBarrier(deadline, thread)
                 .thenCompose(confirmed -> {
                     await(() -> member.applied() >= last, applied);
-                    return deadline.bound(
-                            applied, () -> new UnavailableException(Reason.BEHIND, "this node is behind"));
+                    return deadline.bound(applied, () -> FailureException.late("this node is behind"));
                 })
                 .thenApply(done -> {
                     if (member.term() != term) {

@@ -1,8 +1,8 @@
 package io.trivet.simulation.run;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.KvRead;
 import io.trivet.simulation.cluster.Cluster;
 import io.trivet.simulation.cluster.NoAnswerException;

@@ -4,9 +4,9 @@ import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
@@ -52,8 +52,8 @@ public final class AccountWrites {
     public CompletableFuture<Void> change(Request request, Function<Accounts, @Nullable AccountChange> decision) {
         Deadline deadline = Deadline.after(request.timeout(), scheduler);
         if (!places.tryAcquire()) {
-            throw new FailureException(new Failure.Unavailable(
-                    Failure.Cause.OVERLOADED, "too many changes of users and roles wait on this node"));
+            throw FailureException.unavailable(
+                    Failure.Cause.OVERLOADED, "too many changes of users and roles wait on this node");
         }
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<Void> before = latest.getAndSet(ended);
@@ -70,7 +70,7 @@ public final class AccountWrites {
     }
 
     private static FailureException late() {
-        return new FailureException(new Failure.Late("other changes of users and roles always came first"));
+        return FailureException.late("other changes of users and roles always came first");
     }
 
     private CompletableFuture<Void> change(

@@ -1,8 +1,8 @@
 package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.service.FailureException;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a long answer when the token ends that it was asked for with: the client notices that it was cut off. */

@@ -2,11 +2,11 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.CommandAccess;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.LockGuard;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.statemachine.command.Command;

@@ -2,9 +2,9 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.service.FailureException;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
 import java.util.Objects;

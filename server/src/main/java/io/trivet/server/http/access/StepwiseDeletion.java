@@ -2,9 +2,9 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;
@@ -214,7 +214,7 @@ public final class StepwiseDeletion {
         String detail = "the deletion of a range has stopped after " + deleted + " records: "
                 + Threads.unwrap(failure).getMessage();
         LOG.warn("{}", detail);
-        result.completeExceptionally(new FailureException(new Failure.Unknown(detail)));
+        result.completeExceptionally(FailureException.unknown(detail));
         return null;
     }
 }

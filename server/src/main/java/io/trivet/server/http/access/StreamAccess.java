@@ -2,10 +2,10 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.TokenService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

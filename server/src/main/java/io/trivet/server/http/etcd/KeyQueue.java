@@ -2,10 +2,10 @@ package io.trivet.server.http.etcd;
 
 import com.google.protobuf.ByteString;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions;

@@ -1,12 +1,12 @@
 package io.trivet.server.http.etcd;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.StepwiseDeletion;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
@@ -53,8 +53,7 @@ final class RangeDeletions {
 
     private CompletableFuture<Outcome.Ended> inSteps(Request request, KeyRange range, long revision) {
         if (!inSteps.tryAcquire()) {
-            throw new FailureException(
-                    new Failure.Unavailable(Failure.Cause.OVERLOADED, "this node deletes too many large ranges"));
+            throw FailureException.unavailable(Failure.Cause.OVERLOADED, "this node deletes too many large ranges");
         }
         return new StepwiseDeletion(services, request, range, revision)
                 .run()
@@ -63,6 +62,6 @@ final class RangeDeletions {
 
     private <T> CompletableFuture<T> inTime(Request request, CompletableFuture<T> deletion) {
         return Deadline.after(request.timeout(), services.scheduler())
-                .bound(deletion, () -> new FailureException(new Failure.Unknown("the deletion goes on")));
+                .bound(deletion, () -> FailureException.unknown("the deletion goes on"));
     }
 }

@@ -8,8 +8,8 @@ import io.trivet.etcd.ResponseHeader;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchCreateRequest.FilterType;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.Change.Kind;
@@ -83,7 +83,7 @@ final class WatchEvents {
      * The next message; null when there is nothing yet.
      *
      * @param ready as in {@link Watch#poll}
-     * @throws io.trivet.server.service.FailureException when the watch has ended
+     * @throws io.trivet.server.failure.FailureException when the watch has ended
      */
     @Nullable WatchResponse next(Runnable ready) {
         while (true) {

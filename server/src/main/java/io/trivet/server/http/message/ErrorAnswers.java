@@ -2,8 +2,8 @@ package io.trivet.server.http.message;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -243,9 +243,9 @@ public final class ErrorAnswers {
 
     /** The same for a write, which was done: a 503 would tell the client to repeat it. */
     public static FailureException answerLost() {
-        return new FailureException(new Failure.Unknown(
+        return FailureException.unknown(
                 "this node has no memory for the answer, as clients have not taken too many others; the same"
-                        + " request with the same Idempotency-Key gets it later"));
+                        + " request with the same Idempotency-Key gets it later");
     }
 
     /** Nothing is done that cannot be recorded. */
@@ -259,9 +259,9 @@ public final class ErrorAnswers {
 
     /** A write that may have been done before it turned out that it could not be recorded. */
     public static FailureException notRecorded() {
-        return new FailureException(new Failure.Unknown(
+        return FailureException.unknown(
                 "the audit log could not be written meanwhile; the same request with the same Idempotency-Key gets the"
-                        + " answer later"));
+                        + " answer later");
     }
 
     public static ProblemException overloaded(String detail) {

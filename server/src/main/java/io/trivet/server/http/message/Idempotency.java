@@ -1,6 +1,6 @@
 package io.trivet.server.http.message;
 
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;

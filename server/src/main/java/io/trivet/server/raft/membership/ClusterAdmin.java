@@ -5,18 +5,18 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.MembershipException;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
@@ -148,8 +148,8 @@ public final class ClusterAdmin {
      * Makes another member the leader.
      *
      * @param to the node id of a member
-     * @return completes when that member leads, or another one in its place; fails with {@link UnavailableException}
-     *     when the leadership does not change, and with {@link UnknownOutcomeException} at the deadline
+     * @return completes when that member leads, or another one in its place; fails with {@link Failure.Unavailable}
+     *     when the leadership does not change, and with {@link Failure.Unknown} at the deadline
      */
     public CompletableFuture<Void> transferLeadership(String to, Deadline deadline) {
         return byLeader(
@@ -163,7 +163,8 @@ public final class ClusterAdmin {
     public CompletableFuture<Void> transferFromHere(String to, Deadline deadline) {
         Member member = members.find(to);
         return member == null
-                ? failed(Reason.TRANSFER_FAILED, "no member has the id " + to)
+                ? CompletableFuture.failedFuture(
+                        FailureException.unavailable(Cause.TRANSFER_FAILED, "no member has the id " + to))
                 : transfer.start(PeerIds.of(member.raft()), deadline);
     }
 
@@ -174,7 +175,7 @@ public final class ClusterAdmin {
         }
         Duration half = Duration.ofMillis(deadline.remainingMillis() / 2); // a member may be down
         return Deadline.after(half, context.scheduler())
-                .bound(context.ask(), () -> new UnknownOutcomeException("a member does not answer"))
+                .bound(context.ask(), () -> FailureException.unknown("a member does not answer"))
                 .handle((status, late) -> late == null ? successor(status) : PeerId.ANY_PEER)
                 .thenCompose(to -> transfer.start(to, deadline));
     }
@@ -197,8 +198,8 @@ public final class ClusterAdmin {
      * @param member its id, and the addresses at which it will be reached
      * @param observer whether it never votes
      * @return completes when it may join; it is a learner until it has caught up. Fails with
-     *     {@link MembershipException} when the cluster refuses, with {@link UnavailableException} when nothing was
-     *     changed, and with {@link UnknownOutcomeException} when the outcome is not known, at the latest at the
+     *     a {@link MemberRefusal} when the cluster refuses, with {@link Failure.Unavailable} when nothing was
+     *     changed, and with {@link Failure.Unknown} when the outcome is not known, at the latest at the
      *     deadline
      */
     public CompletableFuture<Void> addMember(Member member, boolean observer, Deadline deadline) {
@@ -267,7 +268,7 @@ public final class ClusterAdmin {
             PeerRequest.Kind kind, byte[] body, Supplier<CompletableFuture<Void>> here, Deadline deadline) {
         return deadline.bound(
                 byLeader(kind, body, here, deadline),
-                () -> new UnknownOutcomeException("the deadline passed before the members were changed"));
+                () -> FailureException.unknown("the deadline passed before the members were changed"));
     }
 
     /** @param here what to do if this node leads */
@@ -276,7 +277,7 @@ public final class ClusterAdmin {
         PeerId leader = context.raftState().leader();
         Address address = members.raftAddress(leader);
         if (leader == null || address == null) {
-            return failed(Reason.NO_LEADER, "the cluster has no leader now");
+            return CompletableFuture.failedFuture(FailureException.noLeader("the cluster has no leader now"));
         }
         return leader.equals(context.jraft().getNodeId().getPeerId())
                 ? here.get()
@@ -286,13 +287,9 @@ public final class ClusterAdmin {
     private static void requireAgreed(PeerResponse response) {
         if (response.result() == PeerResponse.Result.REFUSED
                 && response.reason().isEmpty()) {
-            throw new UnavailableException(Reason.NO_LEADER, "the leader refused: " + response.message());
+            throw FailureException.noLeader("the leader refused: " + response.message());
         } else if (response.result() == PeerResponse.Result.REFUSED) {
-            throw new MembershipException(MembershipException.Reason.valueOf(response.reason()), response.message());
+            throw MemberRefusal.valueOf(response.reason()).because(response.message());
         }
-    }
-
-    private static <T> CompletableFuture<T> failed(Reason reason, String message) {
-        return CompletableFuture.failedFuture(new UnavailableException(reason, message));
     }
 }

@@ -1,10 +1,11 @@
 package io.trivet.server.raft.membership;
 
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
@@ -80,7 +81,7 @@ public final class ClusterLevel implements Runnable {
     /**
      * Makes sure that all members understand a level and, if this node leads, that the cluster has it.
      *
-     * @return fails with {@link UnavailableException} when a member is too old, or may be
+     * @return fails with {@link Failure.Unavailable} when a member is too old, or may be
      */
     public CompletableFuture<Void> require(int needed) {
         return askAndRaise().thenAccept(found -> check(needed, found));
@@ -121,14 +122,14 @@ public final class ClusterLevel implements Runnable {
         String outdated =
                 names(found, member -> isReachable(member) && member.status().level() < needed);
         if (!outdated.isEmpty()) {
-            throw new UnavailableException(
-                    Reason.UPGRADE_ALL_MEMBERS,
+            throw FailureException.unavailable(
+                    Cause.UPGRADE_ALL_MEMBERS,
                     "this needs a newer version of Trivet on every member: upgrade " + outdated);
         }
         String silent = names(found, member -> !isReachable(member));
         if (!silent.isEmpty()) {
-            throw new UnavailableException(
-                    Reason.MEMBER_UNREACHABLE,
+            throw FailureException.unavailable(
+                    Cause.MEMBER_UNREACHABLE,
                     "this begins to work once every member has told its version, and there is no answer from "
                             + silent);
         }

@@ -9,9 +9,9 @@ import com.alipay.sofa.jraft.entity.Ballot;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +41,8 @@ final class LeadershipTransfer {
      * Starts a transfer.
      *
      * @param to the member to take over, or {@link PeerId#ANY_PEER} for the one with the longest log
-     * @return completes when another member leads; fails with {@link UnavailableException} when the transfer did not
-     *     begin or was given up, and {@link UnknownOutcomeException} at the deadline
+     * @return completes when another member leads; fails with {@link Failure.Unavailable} when the transfer did not
+     *     begin or was given up, and {@link Failure.Unknown} at the deadline
      */
     CompletableFuture<Void> start(PeerId to, Deadline deadline) {
         if (to.equals(node.getNodeId().getPeerId())) {
@@ -53,15 +53,15 @@ final class LeadershipTransfer {
         int[] alone = {0};
         ScheduledFuture<?> polling = thread.executor()
                 .scheduleWithFixedDelay(() -> poll(done, alone), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        return deadline.bound(done, () -> new UnknownOutcomeException("the deadline passed before another member led"))
+        return deadline.bound(done, () -> FailureException.unknown("the deadline passed before another member led"))
                 .whenComplete((result, failure) -> polling.cancel(false));
     }
 
     private void begin(PeerId to, CompletableFuture<Void> done) {
         Status status = node.transferLeadershipTo(to);
         if (!status.isOk()) {
-            done.completeExceptionally(new UnavailableException(
-                    Reason.TRANSFER_FAILED, "the transfer did not begin: " + status.getErrorMsg()));
+            done.completeExceptionally(FailureException.unavailable(
+                    Cause.TRANSFER_FAILED, "the transfer did not begin: " + status.getErrorMsg()));
         }
     }
 
@@ -82,15 +82,15 @@ final class LeadershipTransfer {
         PeerId leader = raftState.leader();
         if (node.isLeader(false)) {
             // JRaft gives up after an election timeout, and this node goes on as leader.
-            done.completeExceptionally(new UnavailableException(
-                    Reason.TRANSFER_FAILED, "the member did not take over in time; this node leads on"));
+            done.completeExceptionally(FailureException.unavailable(
+                    Cause.TRANSFER_FAILED, "the member did not take over in time; this node leads on"));
         } else if (leader != null) {
             done.complete(null);
         } else if (hasMajority()) {
             alone[0] = 0;
         } else if (++alone[0] > MAX_POLLS_ALONE) {
             done.completeExceptionally(
-                    new UnavailableException(Reason.TRANSFER_FAILED, "no majority of the members runs any more"));
+                    FailureException.unavailable(Cause.TRANSFER_FAILED, "no majority of the members runs any more"));
         }
     }
 }

@@ -3,14 +3,13 @@ package io.trivet.server.raft.membership;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.Settings;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.peer.MembershipException;
-import io.trivet.server.raft.peer.MembershipException.Reason;
+import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.server.raft.peer.UnavailableException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -71,7 +70,7 @@ final class MemberChanges {
     /**
      * Adds a member, which becomes a voter once its node runs and has caught up.
      *
-     * @return completes when the change is committed; fails with {@link MembershipException} when it is refused, and
+     * @return completes when the change is committed; fails with a {@link MemberRefusal} when it is refused, and
      *     otherwise as {@link ReplicatedLog#propose}
      */
     public CompletableFuture<Void> add(Member added, Deadline deadline) {
@@ -94,17 +93,16 @@ final class MemberChanges {
                 .count();
         int most = observers ? Settings.MAX_OBSERVERS : Settings.MAX_MEMBERS;
         if (there >= most) {
-            throw new MembershipException(
-                    Reason.TOO_MANY_MEMBERS,
+            throw MemberRefusal.TOO_MANY_MEMBERS.because(
                     "a cluster has at most " + most + (observers ? " observers" : " members that vote"));
         }
     }
 
     private static void requireDifferent(Member member, Member added) {
         if (member.id().equals(added.id())) {
-            throw new MembershipException(Reason.MEMBER_EXISTS, "there is a member " + added.id() + " already");
+            throw MemberRefusal.MEMBER_EXISTS.because("there is a member " + added.id() + " already");
         } else if (member.raft().equals(added.raft()) || member.http().equals(added.http())) {
-            throw new MembershipException(Reason.ADDRESS_TAKEN, member.id() + " has one of these addresses already");
+            throw MemberRefusal.ADDRESS_TAKEN.because(member.id() + " has one of these addresses already");
         }
     }
 
@@ -117,7 +115,7 @@ final class MemberChanges {
         return decide(now -> {
             Member leaving = now.member(id);
             if (leaving == null) {
-                throw new MembershipException(Reason.UNKNOWN_MEMBER, "there is no member " + id);
+                throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + id);
             }
             requireNoOtherChange(now, id);
             List<Member> next = new ArrayList<>(now.members());
@@ -144,7 +142,7 @@ final class MemberChanges {
         return decide(now -> {
             Member member = now.member(id);
             if (member == null) {
-                throw new MembershipException(Reason.UNKNOWN_MEMBER, "there is no member " + id);
+                throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + id);
             }
             requireNoOtherChange(now, id);
             PeerId peer = Members.peerId(member);
@@ -174,12 +172,11 @@ final class MemberChanges {
             requireLevel(asking);
             Member member = now.member(newcomer.nodeId());
             if (member == null) {
-                throw new MembershipException(Reason.UNKNOWN_MEMBER, "there is no member " + newcomer.nodeId());
+                throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + newcomer.nodeId());
             } else if (member.instance().equals(newcomer.instance())) {
                 return CompletableFuture.completedFuture(null);
             } else if (!member.instance().isEmpty()) {
-                throw new MembershipException(
-                        Reason.MEMBER_EXISTS, newcomer.nodeId() + " is a member with another data folder");
+                throw MemberRefusal.MEMBER_EXISTS.because(newcomer.nodeId() + " is a member with another data folder");
             }
             List<Member> next = new ArrayList<>(now.members());
             next.set(next.indexOf(member), member.joined(newcomer.instance()));
@@ -199,7 +196,7 @@ final class MemberChanges {
             lastRefusal = refusal;
             LOG.warn(refusal);
         }
-        throw new MembershipException(Reason.NODE_TOO_OLD, refusal);
+        throw MemberRefusal.NODE_TOO_OLD.because(refusal);
     }
 
     /** Decides on a change of the current members; fails when this node does not lead. */
@@ -209,11 +206,11 @@ final class MemberChanges {
 
     private Membership standing() {
         if (!leadership.isEstablished()) {
-            throw new UnavailableException(UnavailableException.Reason.NO_LEADER, "this node does not lead");
+            throw FailureException.noLeader("this node does not lead");
         }
         Membership now = members.get();
         if (now.index() == 0) {
-            throw new MembershipException(Reason.CHANGE_UNDER_WAY, "the cluster is just being formed");
+            throw MemberRefusal.CHANGE_UNDER_WAY.because("the cluster is just being formed");
         }
         return now;
     }
@@ -226,13 +223,12 @@ final class MemberChanges {
                 continue;
             }
             if (!voting.remove(Members.peerId(member)) && !member.id().equals(except)) {
-                throw new MembershipException(
-                        Reason.CHANGE_UNDER_WAY,
+                throw MemberRefusal.CHANGE_UNDER_WAY.because(
                         member.id() + " was added and has not caught up yet; wait for it, or remove it");
             }
         }
         if (!voting.isEmpty()) {
-            throw new MembershipException(Reason.CHANGE_UNDER_WAY, "a member is just losing its vote");
+            throw MemberRefusal.CHANGE_UNDER_WAY.because("a member is just losing its vote");
         }
     }
 
@@ -250,10 +246,8 @@ final class MemberChanges {
                     .count();
             int all = voting.size() + added;
             if (live + added < all / 2 + 1) {
-                throw new MembershipException(
-                        Reason.QUORUM_AT_RISK,
-                        "of the " + all + " members there would be, only " + (live + added)
-                                + " answer, which is no majority of them");
+                throw MemberRefusal.QUORUM_AT_RISK.because("of the " + all + " members there would be, only "
+                        + (live + added) + " answer, which is no majority of them");
             }
         });
     }
@@ -261,11 +255,11 @@ final class MemberChanges {
     private CompletableFuture<Void> change(Membership next, Deadline deadline) {
         Command.ChangeMembers command = new Command.ChangeMembers(next);
         if (command.level() > level.getAsInt()) {
-            throw new UnavailableException(UnavailableException.Reason.NO_LEADER, "this node does not lead yet");
+            throw FailureException.noLeader("this node does not lead yet");
         }
         return propose.apply(command, deadline).thenAccept(outcome -> {
             if (outcome instanceof Outcome.MembersChanged changed && !changed.changed()) {
-                throw new MembershipException(Reason.CHANGE_UNDER_WAY, "another change came first");
+                throw MemberRefusal.CHANGE_UNDER_WAY.because("another change came first");
             }
         });
     }

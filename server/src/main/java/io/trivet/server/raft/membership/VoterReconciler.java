@@ -6,11 +6,10 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -92,7 +91,7 @@ public final class VoterReconciler implements Runnable {
     /**
      * The voters in JRaft's current configuration. Waits for JRaft's lock.
      *
-     * @throws UnavailableException when this node does not lead
+     * @throws FailureException when this node does not lead
      */
     Set<PeerId> currentVoters() {
         return current(node::listPeers);
@@ -102,7 +101,7 @@ public final class VoterReconciler implements Runnable {
         try {
             return new HashSet<>(peers.get());
         } catch (IllegalStateException e) {
-            throw new UnavailableException(Reason.NO_LEADER, "this node does not lead");
+            throw FailureException.noLeader("this node does not lead");
         }
     }
 
@@ -170,7 +169,7 @@ public final class VoterReconciler implements Runnable {
                         begin(next);
                     }
                 }
-            } catch (UnavailableException e) {
+            } catch (FailureException e) {
                 LOG.debug("the members are left to the next leader: {}", e.getMessage());
             }
         }
@@ -190,7 +189,7 @@ public final class VoterReconciler implements Runnable {
     /**
      * Removes the vote of a peer that is no member in the log any more.
      *
-     * @return completes when that is committed; fails with {@link UnknownOutcomeException} when it is left to the next
+     * @return completes when that is committed; fails with {@link Failure.Unknown} when it is left to the next
      *     leader
      */
     CompletableFuture<Void> ensureRemoved(PeerId peer) {
@@ -212,7 +211,7 @@ public final class VoterReconciler implements Runnable {
             }
             begin(removeVoter(peer));
         } catch (RuntimeException | Error e) {
-            removed.completeExceptionally(new UnknownOutcomeException(
+            removed.completeExceptionally(FailureException.unknown(
                     "the removal is in the log, but the vote is not taken: " + e.getMessage()));
             return;
         }
@@ -228,7 +227,7 @@ public final class VoterReconciler implements Runnable {
     /**
      * Gives a vote to a peer that is to have one.
      *
-     * @return completes when that is committed; fails with {@link UnknownOutcomeException} when it has not happened yet
+     * @return completes when that is committed; fails with {@link Failure.Unknown} when it has not happened yet
      */
     CompletableFuture<Void> ensureVotes(PeerId peer) {
         CompletableFuture<Void> given = new CompletableFuture<>();
@@ -243,7 +242,7 @@ public final class VoterReconciler implements Runnable {
         } else if (votes(peer)) {
             given.complete(null);
         } else {
-            given.completeExceptionally(new UnknownOutcomeException(
+            given.completeExceptionally(FailureException.unknown(
                     "it is to vote, but does not yet" + (lastWarning.isEmpty() ? "" : ": " + lastWarning)));
         }
     }
@@ -251,7 +250,7 @@ public final class VoterReconciler implements Runnable {
     private boolean votes(PeerId peer) {
         try {
             return currentVoters().contains(peer);
-        } catch (UnavailableException e) {
+        } catch (FailureException e) {
             return false;
         }
     }
@@ -354,7 +353,7 @@ public final class VoterReconciler implements Runnable {
                 future.complete(null);
             } else {
                 future.completeExceptionally(
-                        new UnknownOutcomeException(what + " did not succeed: " + status.getErrorMsg()));
+                        FailureException.unknown(what + " did not succeed: " + status.getErrorMsg()));
             }
         }
     }

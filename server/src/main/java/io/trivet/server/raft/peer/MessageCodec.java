@@ -2,6 +2,8 @@ package io.trivet.server.raft.peer;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.MessageLite;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.transport.Message;
 import java.io.IOException;
 import java.util.List;
@@ -67,12 +69,12 @@ final class MessageCodec {
         return JRAFT.get(type - FIRST_OF_JRAFT).getParserForType().parseFrom(message.body());
     }
 
-    /** As {@link #decode}, but throws {@link UnknownOutcomeException}. */
+    /** As {@link #decode}, but fails as {@link Failure.Unknown}. */
     static Object decodeAnswer(Message message) {
         try {
             return decode(message);
         } catch (IOException e) {
-            throw new UnknownOutcomeException("cannot read a member's answer: " + e.getMessage());
+            throw FailureException.unknown("cannot read a member's answer: " + e.getMessage());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.peer;
 
+import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -230,11 +230,11 @@ public final class PeerCodec {
     }
 
     private static String reason(PeerResponse.Result result, String name) throws IOException {
-        if (name.isEmpty()) {
+        if (name.isEmpty() || (result != PeerResponse.Result.REFUSED && name.equals(PeerResponse.LATE))) {
             return name;
         }
         return result == PeerResponse.Result.REFUSED
-                ? pick(MembershipException.Reason.class, name).name()
-                : pick(Reason.class, name).name();
+                ? pick(MemberRefusal.class, name).name()
+                : pick(Cause.class, name).name();
     }
 }

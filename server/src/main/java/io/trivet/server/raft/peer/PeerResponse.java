@@ -1,5 +1,10 @@
 package io.trivet.server.raft.peer;
 
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
+import java.util.Locale;
+
 /**
  * A member's answer to a {@link PeerRequest}.
  *
@@ -21,6 +26,9 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
         REFUSED
     }
 
+    /** The reason that stands for {@link Failure.Late} on the wire. */
+    static final String LATE = "BEHIND";
+
     private static final byte[] NOTHING = {};
 
     public static PeerResponse ok(byte[] body) {
@@ -31,18 +39,35 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
         return new PeerResponse(Result.REFUSED, "", message, NOTHING);
     }
 
-    /** The answer for an exception of this package; any other one becomes {@link Result#UNKNOWN}. */
-    public static PeerResponse failed(Throwable failure) {
-        if (failure instanceof UnavailableException e) {
-            return new PeerResponse(Result.UNAVAILABLE, e.reason().name(), message(e), NOTHING);
+    /** The answer that tells another member of a failure; what the wire has no name for becomes {@link Result#UNKNOWN}. */
+    public static PeerResponse failed(Throwable thrown) {
+        Failure failure = Failure.of(thrown);
+        String message = String.valueOf(thrown.getMessage());
+        if (failure instanceof Failure.Unavailable unavailable) {
+            return new PeerResponse(Result.UNAVAILABLE, unavailable.cause().name(), message, NOTHING);
+        } else if (failure instanceof Failure.Late) {
+            return new PeerResponse(Result.UNAVAILABLE, LATE, message, NOTHING);
+        } else if (failure instanceof Failure.Conflict conflict) {
+            return new PeerResponse(Result.REFUSED, conflict.code().toUpperCase(Locale.ROOT), message, NOTHING);
+        } else if (failure instanceof Failure.Missing missing) {
+            return new PeerResponse(Result.REFUSED, missing.code().toUpperCase(Locale.ROOT), message, NOTHING);
         }
-        if (failure instanceof MembershipException e) {
-            return new PeerResponse(Result.REFUSED, e.reason().name(), message(e), NOTHING);
-        }
-        return new PeerResponse(Result.UNKNOWN, "", message(failure), NOTHING);
+        return new PeerResponse(Result.UNKNOWN, "", message, NOTHING);
     }
 
-    private static String message(Throwable failure) {
-        return String.valueOf(failure.getMessage());
+    /**
+     * The other way round: returns this answer if it is OK or REFUSED.
+     *
+     * @throws FailureException what the member has failed with
+     */
+    PeerResponse orThrow() {
+        return switch (result) {
+            case OK, REFUSED -> this;
+            case UNAVAILABLE ->
+                throw reason.equals(LATE)
+                        ? FailureException.late(message)
+                        : FailureException.unavailable(Cause.valueOf(reason), message);
+            case UNKNOWN -> throw FailureException.unknown(message);
+        };
     }
 }

@@ -5,8 +5,10 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.transport.Message;
 import io.trivet.server.transport.PeerConnection;
 import io.trivet.server.transport.PeerConnections;
@@ -124,8 +126,8 @@ public final class PeerTransport {
 
     /**
      * Sends a request. The future completes with an answer whose result is OK or REFUSED. It fails with
-     * {@link UnavailableException} when the request was certainly not carried out, and otherwise with
-     * {@link UnknownOutcomeException}. It completes soon after the deadline at the latest, usually on an I/O thread,
+     * {@link Failure.Unavailable} when the request was certainly not carried out, and otherwise with
+     * {@link Failure.Unknown}. It completes soon after the deadline at the latest, usually on an I/O thread,
      * which must not be blocked.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
@@ -136,7 +138,7 @@ public final class PeerTransport {
         }
         if (!unconnected.tryAcquire()) {
             return CompletableFuture.failedFuture(
-                    new UnavailableException(Reason.OVERLOADED, "too many requests wait for a connection to " + to));
+                    FailureException.unavailable(Cause.OVERLOADED, "too many requests wait for a connection to " + to));
         }
         return send(peer, kind, body, deadline).whenComplete((answer, failure) -> unconnected.release());
     }
@@ -163,19 +165,15 @@ public final class PeerTransport {
 
     private static PeerResponse answered(@Nullable Message message, @Nullable Throwable failure) {
         if (failure instanceof UnsentException) {
-            throw new UnavailableException(Reason.NO_LEADER, String.valueOf(failure.getMessage()));
+            throw FailureException.noLeader(String.valueOf(failure.getMessage()));
         }
         if (message == null) {
-            throw new UnknownOutcomeException(
+            throw FailureException.unknown(
                     String.valueOf(Objects.requireNonNull(failure).getMessage()));
         }
         if (!(MessageCodec.decodeAnswer(message) instanceof PeerResponse response)) {
-            throw new UnknownOutcomeException("a member answered with something else");
+            throw FailureException.unknown("a member answered with something else");
         }
-        return switch (response.result()) {
-            case OK, REFUSED -> response;
-            case UNAVAILABLE -> throw new UnavailableException(Reason.valueOf(response.reason()), response.message());
-            case UNKNOWN -> throw new UnknownOutcomeException(response.message());
-        };
+        return response.orThrow();
     }
 }

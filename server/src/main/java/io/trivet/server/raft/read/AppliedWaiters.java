@@ -1,8 +1,8 @@
 package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,13 +49,12 @@ final class AppliedWaiters {
         return future;
     }
 
-    /** As {@link #await}, but fails with {@link UnavailableException} at the deadline. */
+    /** As {@link #await}, but fails with {@link Failure.Late} at the deadline. */
     CompletableFuture<Void> awaitUntil(Deadline deadline, long number) {
         CompletableFuture<Void> reached = await(number);
         return deadline.bound(
                         reached,
-                        () -> new UnavailableException(
-                                Reason.BEHIND,
+                        () -> FailureException.late(
                                 "this node did not reach " + what + " " + number + " within the request's timeout"))
                 .whenComplete((done, failure) -> reached.cancel(false));
     }

@@ -3,14 +3,13 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.ReadIndex;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import java.io.IOException;
@@ -79,7 +78,7 @@ final class FollowerRound {
         try {
             readIndex = PeerCodec.decodeReadIndex(response.body());
         } catch (IOException e) {
-            throw new UnavailableException(Reason.NO_LEADER, "the leader sent no valid read index: " + e.getMessage());
+            throw FailureException.noLeader("the leader sent no valid read index: " + e.getMessage());
         }
         commitIndexAdvancer.committed(readIndex);
         return appliedIndexes.awaitUntil(deadline, readIndex.index());

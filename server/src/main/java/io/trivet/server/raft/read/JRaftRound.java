@@ -7,9 +7,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Leadership;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +52,7 @@ final class JRaftRound implements ReadBarrier.Round {
         long term = leadership.leadingTerm();
         CompletableFuture<Status> answer = new CompletableFuture<>();
         Deadline.after(timeout, scheduler)
-                .bound(answer, () -> new UnavailableException(Reason.NO_LEADER, "JRaft's round takes too long"))
+                .bound(answer, () -> FailureException.noLeader("JRaft's round takes too long"))
                 .whenComplete((status, late) ->
                         done.accept(late == null && status.isOk() && isProof(term) ? Result.CONFIRMED : Result.RETRY));
         try {

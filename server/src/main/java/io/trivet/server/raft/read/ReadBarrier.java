@@ -3,8 +3,8 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ final class ReadBarrier {
     }
 
     /**
-     * A future that completes once a read of the store is linearizable, or fails with {@link UnavailableException}. The
+     * A future that completes once a read of the store is linearizable, or fails with {@link Failure.Unavailable}. The
      * caller has to limit its wait: after the deadline the future may never complete.
      *
      * @param thread starts the round if this read is the first to need one; reads that arrive until then share it
@@ -145,10 +145,10 @@ final class ReadBarrier {
             retryLater.execute(this::startRound);
         } else if (result == Result.NO_LEADER) {
             startRound();
-            fail(served, new UnavailableException(Reason.NO_LEADER, "the cluster has no leader now"));
+            fail(served, FailureException.noLeader("the cluster has no leader now"));
         } else {
             startRound();
-            fail(served, new UnavailableException(Reason.STOPPING, "this node is shutting down"));
+            fail(served, FailureException.stopping());
         }
     }
 
@@ -161,7 +161,7 @@ final class ReadBarrier {
         }
     }
 
-    private static void fail(List<PendingRead> reads, UnavailableException failure) {
+    private static void fail(List<PendingRead> reads, FailureException failure) {
         reads.forEach(read -> read.future().completeExceptionally(failure));
     }
 }

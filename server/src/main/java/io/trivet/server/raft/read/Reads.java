@@ -7,15 +7,15 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
@@ -142,11 +142,10 @@ public final class Reads {
     }
 
     /** A client goes to another node if this one has no leader, but not because it gave a call too little time. */
-    private UnavailableException late() {
+    private FailureException late() {
         return leader.get() == null
-                ? new UnavailableException(Reason.NO_LEADER, "the cluster has no leader now")
-                : new UnavailableException(
-                        Reason.BEHIND, "the leader did not confirm the read within the request's timeout");
+                ? FailureException.noLeader("the cluster has no leader now")
+                : FailureException.late("the leader did not confirm the read within the request's timeout");
     }
 
     /**
@@ -155,12 +154,11 @@ public final class Reads {
      * next round, which serves the leader's own reads and other followers too. A removed member also gets an index this
      * way, and serves the read if its store ever reaches it.
      *
-     * @return fails as {@link #readBarrier}, and with {@link UnavailableException} when this node does not lead
+     * @return fails as {@link #readBarrier}, and with {@link Failure.Unavailable} when this node does not lead
      */
     public CompletableFuture<ReadIndex> readIndex(Confirmation follower, Deadline deadline) {
         if (!node.isLeader(false)) {
-            return CompletableFuture.failedFuture(
-                    new UnavailableException(Reason.NO_LEADER, "this node does not lead"));
+            return CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead"));
         }
         ReadIndex confirmed = confirmations.answer(follower);
         metrics.asked(confirmed != null);
@@ -194,7 +192,7 @@ public final class Reads {
                 .thenCompose(confirmed -> progress.indexes().awaitUntil(deadline, last))
                 .thenApply(applied -> {
                     if (confirmations.own().term() != term) {
-                        throw new UnavailableException(Reason.NO_LEADER, "the leader has changed meanwhile");
+                        throw FailureException.noLeader("the leader has changed meanwhile");
                     }
                     return store.revisionUpTo(last);
                 });

@@ -3,8 +3,8 @@ package io.trivet.server.raft.write;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.peer.UnavailableException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ final class ForwardMetrics {
     void ended(@Nullable Throwable failure) {
         if (failure == null) {
             answered.increment();
-        } else if (failure instanceof UnavailableException) {
+        } else if (Failure.of(failure) instanceof Failure.Unavailable) {
             notApplied.increment();
         } else {
             unknown.increment();

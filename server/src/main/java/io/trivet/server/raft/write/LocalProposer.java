@@ -4,9 +4,8 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.Task;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.storage.WriteMetrics;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
@@ -57,7 +56,7 @@ final class LocalProposer {
 
     /**
      * Proposes writes in one entry, with this node's clocks. Completes on a JRaft thread with their outcomes, or fails
-     * with {@link UnavailableException} or {@link UnknownOutcomeException}. It completes when the writes are applied
+     * with {@link Failure.Unavailable} or {@link Failure.Unknown}. It completes when the writes are applied
      * or this node stops leading, whatever the deadline.
      *
      * @param writes one, or several that may share an entry
@@ -65,8 +64,7 @@ final class LocalProposer {
      */
     public CompletableFuture<List<Outcome>> propose(List<Write> writes, Deadline deadline, Executor thread) {
         if (needTime(writes) && !time.isLeading()) {
-            return CompletableFuture.failedFuture(
-                    new UnavailableException(Reason.NO_LEADER, "this node does not lead yet"));
+            return CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
         }
         return batcher.add(writes, deadline, thread);
     }
@@ -92,8 +90,7 @@ final class LocalProposer {
         try {
             node.apply(new Task(ByteBuffer.wrap(entry), pending));
         } catch (IllegalStateException e) {
-            pending.future()
-                    .completeExceptionally(new UnavailableException(Reason.STOPPING, "this node is shutting down"));
+            pending.future().completeExceptionally(FailureException.stopping());
         }
         return pending.future();
     }

@@ -4,9 +4,8 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +36,7 @@ final class PendingProposal implements Closure {
     }
 
     void lost(String why) {
-        future.completeExceptionally(new UnknownOutcomeException(why));
+        future.completeExceptionally(FailureException.unknown(why));
     }
 
     /**
@@ -65,13 +64,13 @@ final class PendingProposal implements Closure {
                         && (message.equals("Is not leader.") || message.startsWith("expected_term=")));
     }
 
-    private static UnavailableException unavailable(Status status) {
+    private static FailureException unavailable(Status status) {
         if (status.getRaftError() == RaftError.ENODESHUTDOWN) {
-            return new UnavailableException(Reason.STOPPING, "this node is shutting down");
+            return FailureException.stopping();
         }
         if (status.getRaftError() == RaftError.EPERM || status.getErrorMsg().contains("transferring")) {
-            return new UnavailableException(Reason.NO_LEADER, "the leader is changing");
+            return FailureException.noLeader("the leader is changing");
         }
-        return new UnavailableException(Reason.OVERLOADED, "the leader's log queue is full");
+        return FailureException.unavailable(Cause.OVERLOADED, "the leader's log queue is full");
     }
 }

@@ -4,11 +4,11 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -47,7 +47,7 @@ final class WriteForwarder {
      * Has the leader propose a write.
      *
      * @param thread as in {@link WriteBatcher#add}
-     * @return its outcome; fails as {@link PeerTransport#ask}, and with {@link UnavailableException} when the leader
+     * @return its outcome; fails as {@link PeerTransport#ask}, and with {@link Failure.Unavailable} when the leader
      *     refuses
      */
     CompletableFuture<Outcome> send(Address leader, Write write, Deadline deadline, Executor thread) {
@@ -58,12 +58,11 @@ final class WriteForwarder {
     }
 
     /**
-     * Fails the writes that wait until a leader has answered those before them, with {@link UnavailableException}: they
+     * Fails the writes that wait until a leader has answered those before them, with {@link Failure.Unavailable}: they
      * can go to the next leader, while one that hangs would keep them until their deadlines.
      */
     void leaderReplaced() {
-        UnavailableException unsent = new UnavailableException(
-                UnavailableException.Reason.NO_LEADER, "the leader was replaced before the write was sent");
+        FailureException unsent = FailureException.noLeader("the leader was replaced before the write was sent");
         batchers.values().forEach(batcher -> batcher.failWaiting(unsent));
     }
 
@@ -86,12 +85,11 @@ final class WriteForwarder {
 
     private static List<Outcome> outcomes(PeerResponse response, int expected) {
         if (response.result() == PeerResponse.Result.REFUSED) {
-            throw new UnavailableException(
-                    UnavailableException.Reason.NO_LEADER, "the leader refused the write: " + response.message());
+            throw FailureException.noLeader("the leader refused the write: " + response.message());
         }
         List<Outcome> outcomes = OutcomeCodec.decode(ByteBuffer.wrap(response.body()));
         if (outcomes.size() != expected) {
-            throw new UnknownOutcomeException(
+            throw FailureException.unknown(
                     "the leader sent " + outcomes.size() + " outcomes for " + expected + " writes");
         }
         return outcomes;

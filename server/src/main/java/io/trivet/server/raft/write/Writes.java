@@ -3,23 +3,23 @@ package io.trivet.server.raft.write;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.TimedRequest;
-import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.membership.CachedRaftState;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -123,7 +123,7 @@ public final class Writes {
         ClusterLevel level = new ClusterLevel(
                 store,
                 context.leadership(),
-                cluster::ask,
+                context::ask,
                 raise -> proposer.propose(
                         List.of(raise), Deadline.after(LEVEL_CHECK_INTERVAL, scheduler), Runnable::run));
         ForwardMetrics forwardMetrics = new ForwardMetrics(metrics);
@@ -184,7 +184,7 @@ public final class Writes {
             Executor thread,
             Throwable failure) {
         Throwable cause = Threads.unwrap(failure);
-        if (stopping || until.hasPassed() || !(cause instanceof UnavailableException refused) || !isOfLeader(refused)) {
+        if (stopping || until.hasPassed() || !(cause instanceof FailureException refused) || !isOfLeader(refused)) {
             return CompletableFuture.failedFuture(cause);
         }
         return TimedRequest.timed(thread, Wait.LEADER, () -> nextLeader.await(asked, until, refused))
@@ -196,17 +196,15 @@ public final class Writes {
     }
 
     /** Whether another leader may take what was refused. */
-    private static boolean isOfLeader(UnavailableException refused) {
-        return switch (refused.reason()) {
-            case NO_LEADER, STARTING, STOPPING -> true;
-            default -> false;
-        };
+    private static boolean isOfLeader(FailureException refused) {
+        Cause cause = Failure.causeOf(refused);
+        return cause == Cause.NO_LEADER || cause == Cause.STARTING || cause == Cause.STOPPING;
     }
 
     private CompletableFuture<Outcome> proposeTo(
             @Nullable PeerId leader, Write write, Deadline deadline, Executor thread) {
         if (leader == null) {
-            return failed(Reason.NO_LEADER, "the cluster has no leader now");
+            return failed(Cause.NO_LEADER, "the cluster has no leader now");
         }
         if (leader.equals(node.getNodeId().getPeerId())) {
             return timed(thread, () -> raisedAndProposed(List.of(write), deadline, thread))
@@ -246,8 +244,7 @@ public final class Writes {
     /** A leader that is too old could not even read what needs a higher level, so that is found out before it is sent. */
     private CompletableFuture<Void> required(int needed, Deadline deadline) {
         return deadline.bound(
-                level.require(needed),
-                () -> new UnavailableException(Reason.NO_LEADER, "the cluster's level was not raised in time"));
+                level.require(needed), () -> FailureException.noLeader("the cluster's level was not raised in time"));
     }
 
     private CompletableFuture<List<Outcome>> raisedAndProposed(List<Write> writes, Deadline deadline, Executor thread) {
@@ -259,7 +256,7 @@ public final class Writes {
             return level.precedesFirstWrite() // otherwise chance would decide whether it is revision 1 or 2
                     ? level.tryToRaise()
                             .thenCompose(done -> level.precedesFirstWrite() && !level.mayRaise()
-                                    ? failed(Reason.NO_LEADER, "this node does not lead yet")
+                                    ? failed(Cause.NO_LEADER, "this node does not lead yet")
                                     : proposeHere(writes, deadline, thread))
                     : proposeHere(writes, deadline, thread);
         }
@@ -267,7 +264,7 @@ public final class Writes {
         return required(needed, deadline)
                 .thenCompose(known -> raised <= level.current()
                         ? proposeHere(writes, deadline, thread)
-                        : failed(Reason.NO_LEADER, "this node does not lead yet"));
+                        : failed(Cause.NO_LEADER, "this node does not lead yet"));
     }
 
     /** A {@link #proposeHere} for another node: these writes are applied together, or none is. */
@@ -277,7 +274,7 @@ public final class Writes {
     }
 
     /**
-     * Has this node propose a command, whatever the cluster's level. Fails with {@link UnavailableException} when it does not
+     * Has this node propose a command, whatever the cluster's level. Fails with {@link Failure.Unavailable} when it does not
      * lead.
      */
     public CompletableFuture<Outcome> proposeHere(Command command, Deadline deadline) {
@@ -286,7 +283,7 @@ public final class Writes {
 
     private CompletableFuture<List<Outcome>> proposeHere(List<Write> writes, Deadline deadline, Executor thread) {
         if (!node.isLeader(false)) {
-            return failed(Reason.NO_LEADER, "this node does not lead");
+            return failed(Cause.NO_LEADER, "this node does not lead");
         }
         return admitted(writes.size(), deadline, () -> proposer.propose(writes, deadline, thread));
     }
@@ -297,11 +294,11 @@ public final class Writes {
      */
     private <T> CompletableFuture<T> admitted(int writes, Deadline deadline, Supplier<CompletableFuture<T>> begin) {
         if (stopping) {
-            return failed(Reason.STOPPING, "this node is shutting down");
+            return failed(Cause.STOPPING, "this node is shutting down");
         }
         int places = Math.min(writes, maxInFlight);
         if (!inFlight.tryAcquire(places)) {
-            return failed(Reason.OVERLOADED, "too many writes are under way on this node");
+            return failed(Cause.OVERLOADED, "too many writes are under way on this node");
         }
         CompletableFuture<T> begun;
         try {
@@ -312,14 +309,13 @@ public final class Writes {
         }
         CompletableFuture<T> ended = begun.whenComplete((outcome, failure) -> inFlight.release(places));
         return deadline.bound(
-                ended,
-                () -> new UnknownOutcomeException("the deadline passed before the write was known to be applied"));
+                ended, () -> FailureException.unknown("the deadline passed before the write was known to be applied"));
     }
 
     private CompletableFuture<Outcome> forward(PeerId leader, Write write, Deadline deadline, Executor thread) {
         Address address = members.raftAddress(leader);
         if (address == null) {
-            return failed(Reason.NO_LEADER, "the leader " + leader + " is not a member that this node knows");
+            return failed(Cause.NO_LEADER, "the leader " + leader + " is not a member that this node knows");
         }
         CompletableFuture<Outcome> sent = forwards.send(address, write, deadline, thread);
         if (!leader.equals(raftState.leader())) { // it was replaced meanwhile, perhaps before the write waited for it
@@ -328,8 +324,8 @@ public final class Writes {
         return sent;
     }
 
-    private static <T> CompletableFuture<T> failed(Reason reason, String message) {
-        return CompletableFuture.failedFuture(new UnavailableException(reason, message));
+    private static <T> CompletableFuture<T> failed(Cause reason, String message) {
+        return CompletableFuture.failedFuture(FailureException.unavailable(reason, message));
     }
 
     public boolean isLeader() {

@@ -2,7 +2,7 @@ package io.trivet.server.raft.write;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.raft.peer.UnavailableException;
+import io.trivet.server.failure.FailureException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ final class WritesWithoutLeader {
     /** After so many looks without another leader, writes are tried again with the same one. */
     private static final int PATIENCE = 5;
 
-    private record PendingWrite(Deadline until, UnavailableException failure, CompletableFuture<Void> next) {}
+    private record PendingWrite(Deadline until, FailureException failure, CompletableFuture<Void> next) {}
 
     private final Supplier<@Nullable PeerId> leader;
     private final BooleanSupplier isStopping;
@@ -49,7 +49,7 @@ final class WritesWithoutLeader {
      * @param asked the leader that has not taken it, null if none was known
      * @param failure what the future fails with when the deadline has passed
      */
-    CompletableFuture<Void> await(@Nullable PeerId asked, Deadline until, UnavailableException failure) {
+    CompletableFuture<Void> await(@Nullable PeerId asked, Deadline until, FailureException failure) {
         CompletableFuture<Void> next = new CompletableFuture<>();
         synchronized (this) {
             if (waiting.size() >= maxWaiting) {

@@ -1,9 +1,8 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.Failure.Cause;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ListService;
 import io.trivet.statemachine.changes.ChangePosition;
@@ -171,8 +170,7 @@ final class StoreReads {
             return expected;
         }
         LOG.error("cannot read the store for a watch", cause);
-        return new FailureException(
-                new Failure.Unavailable(Cause.STOPPING, "this node could not read the changes; ask another"));
+        return FailureException.unavailable(Cause.STOPPING, "this node could not read the changes; ask another");
     }
 
     private void listPage(Watch watch, long revision, Deque<KeyRange> ranges) {

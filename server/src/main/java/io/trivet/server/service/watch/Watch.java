@@ -1,6 +1,6 @@
 package io.trivet.server.service.watch;
 
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.changes.KeyChange;

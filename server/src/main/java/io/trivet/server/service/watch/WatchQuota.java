@@ -1,7 +1,7 @@
 package io.trivet.server.service.watch;
 
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
@@ -56,6 +56,6 @@ public final class WatchQuota {
     }
 
     private static FailureException overloaded(String detail) {
-        return new FailureException(new Failure.Unavailable(Failure.Cause.OVERLOADED, detail));
+        return FailureException.unavailable(Failure.Cause.OVERLOADED, detail);
     }
 }

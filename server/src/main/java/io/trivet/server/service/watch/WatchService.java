@@ -3,10 +3,9 @@ package io.trivet.server.service.watch;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.Failure.Cause;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.statemachine.Store;
@@ -168,7 +167,7 @@ public final class WatchService implements AutoCloseable {
     }
 
     private static FailureException unavailable(Cause cause, String detail) {
-        return new FailureException(new Failure.Unavailable(cause, detail));
+        return FailureException.unavailable(cause, detail);
     }
 
     private static FailureException stopped() {

@@ -4,17 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.service.Failure;
-import io.trivet.server.service.Failure.Cause;
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class ErrorAnswersTest {
     @Test
     void when_aMemberIsTooOld_then_itIsNoUseToTryAgain() {
-        Response answer = ErrorAnswers.response(
-                new FailureException(new Failure.Unavailable(Cause.UPGRADE_ALL_MEMBERS, "x")), true);
+        Response answer = ErrorAnswers.response(FailureException.unavailable(Cause.UPGRADE_ALL_MEMBERS, "x"), true);
         assertEquals(501, answer.status());
         assertFalse(answer.headers().containsKey("Retry-After"));
         String body = new String(((Body.Whole) answer.body()).bytes(), StandardCharsets.UTF_8);

@@ -14,9 +14,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -265,7 +265,7 @@ class VoterReconcilerTest {
 
     private static void assertUnknown(CompletableFuture<Void> future) {
         CompletionException failure = assertThrows(CompletionException.class, future::join);
-        assertInstanceOf(UnknownOutcomeException.class, failure.getCause());
+        assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));
     }
 
     private void end(Status status) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.statemachine.command.Member;
@@ -32,8 +33,7 @@ class PeerCodecTest {
 
     @Test
     void when_refusalIsEncoded_then_itsReasonComesBack() throws IOException {
-        PeerResponse refused = PeerResponse.failed(
-                new MembershipException(MembershipException.Reason.UNKNOWN_MEMBER, "there is no member n4"));
+        PeerResponse refused = PeerResponse.failed(MemberRefusal.UNKNOWN_MEMBER.because("there is no member n4"));
         PeerResponse decoded = PeerCodec.decodeResponse(PeerCodec.encode(refused));
         assertEquals(PeerResponse.Result.REFUSED, decoded.result());
         assertEquals("UNKNOWN_MEMBER", decoded.reason());
@@ -54,8 +54,7 @@ class PeerCodecTest {
 
     @Test
     void when_responseIsEncoded_then_bytesAreTheAgreedOnes() throws IOException {
-        PeerResponse response =
-                PeerResponse.failed(new UnavailableException(UnavailableException.Reason.NO_LEADER, "gone"));
+        PeerResponse response = PeerResponse.failed(FailureException.noLeader("gone"));
 
         byte[] bytes = PeerCodec.encode(response);
 
@@ -113,7 +112,7 @@ class PeerCodecTest {
                 PeerResponse.failed(new IllegalStateException("x")).result());
         assertEquals(
                 PeerResponse.Result.UNKNOWN,
-                PeerResponse.failed(new UnknownOutcomeException("x")).result());
+                PeerResponse.failed(FailureException.unknown("x")).result());
     }
 
     private static String hex(byte[] bytes) {

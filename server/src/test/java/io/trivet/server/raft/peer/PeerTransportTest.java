@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -57,7 +59,7 @@ class PeerTransportTest {
         Address nobody = TestMembers.freeAddress();
         ExecutionException failure =
                 assertThrows(ExecutionException.class, () -> ask(nobody).get(20, TimeUnit.SECONDS));
-        assertInstanceOf(UnavailableException.class, failure.getCause());
+        assertInstanceOf(Failure.Unavailable.class, Failure.of(failure.getCause()));
         assertEquals(
                 "cannot connect to " + nobody + ": Connection refused", members.transport.troubles(List.of(nobody)));
         members.serve(nobody, request -> CompletableFuture.completedFuture(PeerResponse.ok(new byte[0])));
@@ -86,7 +88,7 @@ class PeerTransportTest {
         members.connections.close();
         ExecutionException failure =
                 assertThrows(ExecutionException.class, () -> ask(member).get(20, TimeUnit.SECONDS));
-        assertInstanceOf(UnavailableException.class, failure.getCause());
+        assertInstanceOf(Failure.Unavailable.class, Failure.of(failure.getCause()));
     }
 
     @Test
@@ -100,10 +102,7 @@ class PeerTransportTest {
             }
             ExecutionException failure = assertThrows(
                     ExecutionException.class, () -> ask(unreachable).get(20, TimeUnit.SECONDS));
-            assertEquals(
-                    UnavailableException.Reason.OVERLOADED,
-                    assertInstanceOf(UnavailableException.class, failure.getCause())
-                            .reason());
+            assertEquals(Cause.OVERLOADED, Failure.causeOf(failure.getCause()));
         } finally {
             for (Socket socket : waiting) {
                 socket.close();
@@ -132,9 +131,9 @@ class PeerTransportTest {
         members.serve(member, request -> CompletableFuture.completedFuture(ofLaterBuild));
         ExecutionException failure =
                 assertThrows(ExecutionException.class, () -> ask(member).get(60, TimeUnit.SECONDS));
-        assertInstanceOf(UnknownOutcomeException.class, failure.getCause());
+        assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));
         assertEquals(
-                "cannot read a member's answer: this node knows no Reason A_REASON_TO_COME",
+                "cannot read a member's answer: this node knows no Cause A_REASON_TO_COME",
                 failure.getCause().getMessage());
     }
 

@@ -6,14 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.peer.TestMembers;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import java.io.IOException;
@@ -108,7 +107,7 @@ class FollowerRoundTest {
 
     @Test
     void when_askedNodeDoesNotLead_then_roundIsRetried() throws InterruptedException {
-        answer.completeExceptionally(new UnavailableException(Reason.NO_LEADER, "n1 does not lead"));
+        answer.completeExceptionally(FailureException.noLeader("n1 does not lead"));
         start(LONG);
         assertEquals(Result.RETRY, result());
     }

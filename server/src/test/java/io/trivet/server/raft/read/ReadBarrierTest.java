@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.raft.peer.UnavailableException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ class ReadBarrierTest {
     void when_thereIsNoLeader_then_waitingReadsFailAndLaterOnesTryAgain() {
         CompletableFuture<Void> read = barrier.await(far, Runnable::run);
         rounds.get(0).accept(Result.NO_LEADER);
-        assertEquals(UnavailableException.Reason.NO_LEADER, reason(read));
+        assertEquals(Cause.NO_LEADER, reason(read));
 
         CompletableFuture<Void> next = barrier.await(far, Runnable::run);
         rounds.get(1).accept(Result.CONFIRMED);
@@ -104,7 +105,7 @@ class ReadBarrierTest {
     void when_nodeStops_then_readsAreToldSo() {
         CompletableFuture<Void> read = barrier.await(far, Runnable::run);
         rounds.get(0).accept(Result.STOPPING);
-        assertEquals(UnavailableException.Reason.STOPPING, reason(read));
+        assertEquals(Cause.STOPPING, reason(read));
     }
 
     @Test
@@ -179,8 +180,8 @@ class ReadBarrierTest {
         assertTrue(read.isDone());
     }
 
-    private static UnavailableException.Reason reason(CompletableFuture<Void> future) {
+    private static Cause reason(CompletableFuture<Void> future) {
         CompletionException failure = assertThrows(CompletionException.class, future::join);
-        return ((UnavailableException) failure.getCause()).reason();
+        return Failure.causeOf(failure);
     }
 }

@@ -22,9 +22,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.membership.Leadership;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.JRaftLogStorage;
@@ -136,8 +136,9 @@ class LogApplierTest {
         assertTrue(failing.isHalted());
         assertTrue(write.future().isDone());
         assertInstanceOf(
-                UnknownOutcomeException.class,
-                assertThrows(CompletionException.class, write.future()::join).getCause());
+                Failure.Unknown.class,
+                Failure.of(assertThrows(CompletionException.class, write.future()::join)
+                        .getCause()));
     }
 
     /** JRaft only logs it, and goes on. */

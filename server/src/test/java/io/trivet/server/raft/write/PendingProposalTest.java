@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -30,17 +30,11 @@ class PendingProposalTest {
 
     @Test
     void when_jraftNeverAppended_then_commandIsCertainlyNotApplied() {
-        assertUnavailable(new Status(RaftError.EPERM, "Is not leader."), UnavailableException.Reason.NO_LEADER);
-        assertUnavailable(
-                new Status(RaftError.EPERM, "expected_term=3 doesn't match current_term=4"),
-                UnavailableException.Reason.NO_LEADER);
-        assertUnavailable(
-                new Status(RaftError.EBUSY, "Is transferring leadership."), UnavailableException.Reason.NO_LEADER);
-        assertUnavailable(
-                new Status(RaftError.EBUSY, "Node is busy, has too many tasks"),
-                UnavailableException.Reason.OVERLOADED);
-        assertUnavailable(
-                new Status(RaftError.ENODESHUTDOWN, "Node is shutting down."), UnavailableException.Reason.STOPPING);
+        assertUnavailable(new Status(RaftError.EPERM, "Is not leader."), Cause.NO_LEADER);
+        assertUnavailable(new Status(RaftError.EPERM, "expected_term=3 doesn't match current_term=4"), Cause.NO_LEADER);
+        assertUnavailable(new Status(RaftError.EBUSY, "Is transferring leadership."), Cause.NO_LEADER);
+        assertUnavailable(new Status(RaftError.EBUSY, "Node is busy, has too many tasks"), Cause.OVERLOADED);
+        assertUnavailable(new Status(RaftError.ENODESHUTDOWN, "Node is shutting down."), Cause.STOPPING);
     }
 
     @Test
@@ -52,13 +46,11 @@ class PendingProposalTest {
     }
 
     private static void assertUnknown(Status status) {
-        assertInstanceOf(UnknownOutcomeException.class, failure(status));
+        assertInstanceOf(Failure.Unknown.class, Failure.of(failure(status)));
     }
 
-    private static void assertUnavailable(Status status, UnavailableException.Reason reason) {
-        assertEquals(
-                reason,
-                assertInstanceOf(UnavailableException.class, failure(status)).reason());
+    private static void assertUnavailable(Status status, Cause reason) {
+        assertEquals(reason, Failure.causeOf(failure(status)));
     }
 
     private static Throwable failure(Status status) {

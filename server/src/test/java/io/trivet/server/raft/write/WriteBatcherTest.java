@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Membership;
@@ -163,7 +163,7 @@ class WriteBatcherTest {
         CompletableFuture<List<Outcome>> one = add(put(1));
         CompletableFuture<List<Outcome>> two = add(put(2));
         CompletableFuture<List<Outcome>> three = add(put(3));
-        UnknownOutcomeException unknown = new UnknownOutcomeException("lost");
+        FailureException unknown = FailureException.unknown("lost");
         sent.get(0).outcomes().completeExceptionally(unknown);
         assertSame(unknown, assertThrows(CompletionException.class, one::join).getCause());
         assertFalse(two.isDone());
@@ -224,7 +224,7 @@ class WriteBatcherTest {
         add(put(2));
         add(put(3));
         for (int i = 0; i < 4; i++) {
-            sent.get(i).outcomes().completeExceptionally(new UnknownOutcomeException("whatever"));
+            sent.get(i).outcomes().completeExceptionally(FailureException.unknown("whatever"));
         }
         assertEquals(List.of(compact), sent.get(1).writes());
         assertEquals(List.of(members), sent.get(2).writes());
@@ -282,7 +282,7 @@ class WriteBatcherTest {
         sent.get(0).end();
         lingering.add(List.of(put(2)), soon, Runnable::run);
         lingering.add(List.of(put(3)), soon, Runnable::run);
-        sent.get(1).outcomes().completeExceptionally(new UnknownOutcomeException("lost"));
+        sent.get(1).outcomes().completeExceptionally(FailureException.unknown("lost"));
         assertEquals(List.of(3L), numbers(2));
         assertEquals(List.of(), lingers);
     }

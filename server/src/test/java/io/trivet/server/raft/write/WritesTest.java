@@ -11,19 +11,22 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.Task;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
-import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -32,9 +35,6 @@ import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.TestMembers;
-import io.trivet.server.raft.peer.UnavailableException;
-import io.trivet.server.raft.peer.UnavailableException.Reason;
-import io.trivet.server.raft.peer.UnknownOutcomeException;
 import io.trivet.server.raft.storage.WriteMetrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -326,8 +326,8 @@ class WritesTest {
     @Test
     void when_theOldLeaderRefuses_then_aWriteIsSentAgain() {
         follow();
-        for (Reason reason : List.of(Reason.NO_LEADER, Reason.STOPPING, Reason.STARTING)) {
-            refusals.add(PeerResponse.failed(new UnavailableException(reason, "not now")));
+        for (Cause reason : List.of(Cause.NO_LEADER, Cause.STOPPING, Cause.STARTING)) {
+            refusals.add(PeerResponse.failed(FailureException.unavailable(reason, "not now")));
             forwarded.clear();
             assertEquals(new Outcome.Written(1, true), propose(OLD).join());
             assertEquals(2, forwarded.size());
@@ -337,10 +337,10 @@ class WritesTest {
     @Test
     void when_aWriteMayHaveBeenApplied_then_itIsNotSentAgain() {
         follow();
-        refusals.add(PeerResponse.failed(new UnknownOutcomeException("the leader stepped down")));
+        refusals.add(PeerResponse.failed(FailureException.unknown("the leader stepped down")));
         CompletionException failure =
                 assertThrows(CompletionException.class, () -> propose(OLD).join());
-        assertInstanceOf(UnknownOutcomeException.class, failure.getCause());
+        assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));
         assertEquals(1, forwarded.size());
     }
 
@@ -357,7 +357,7 @@ class WritesTest {
                                 Deadline.after(Duration.ofMillis(20), SystemScheduler.INSTANCE),
                                 Runnable::run)
                         .join());
-        assertInstanceOf(UnavailableException.class, late.getCause());
+        assertInstanceOf(Failure.Unavailable.class, Failure.of(late.getCause()));
         assertTrue(System.nanoTime() - begun >= Duration.ofMillis(20).toNanos());
         assertEquals(List.of(), forwarded);
     }
@@ -369,7 +369,7 @@ class WritesTest {
         CompletableFuture<Outcome> waiting = writes.propose(new Write(OLD), in20Seconds(), Runnable::run);
         writes.stop();
         CompletionException failure = assertThrows(CompletionException.class, waiting::join);
-        assertInstanceOf(UnavailableException.class, failure.getCause());
+        assertInstanceOf(Failure.Unavailable.class, Failure.of(failure.getCause()));
     }
 
     @Test
@@ -462,8 +462,7 @@ class WritesTest {
     private String refusal() {
         CompletionException failure =
                 assertThrows(CompletionException.class, () -> propose(NEW).join());
-        UnavailableException refusal = assertInstanceOf(UnavailableException.class, failure.getCause());
-        return refusal.reason() + ": " + refusal.getMessage();
+        return Failure.causeOf(failure) + ": " + failure.getCause().getMessage();
     }
 
     private CompletableFuture<Outcome> propose(Command command) {

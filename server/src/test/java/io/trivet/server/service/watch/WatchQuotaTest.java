@@ -3,7 +3,7 @@ package io.trivet.server.service.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.trivet.server.service.FailureException;
+import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.command.KeyRange;
 import org.junit.jupiter.api.Test;
 

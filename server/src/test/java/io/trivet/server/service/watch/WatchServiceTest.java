@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.server.service.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.watch.Watch.Message;
 import io.trivet.server.service.watch.WatchRequest.Start;
