@@ -217,8 +217,7 @@ public final class RaftService implements AutoCloseable {
             timer.execute(reportApplied);
 
             Writes writes = Writes.open(config, context, store, storage, clock, timer, metrics);
-            ClusterAdmin admin =
-                    ClusterAdmin.open(context, store::level, writes::requireLevel, writes::proposeHere, memberThread);
+            ClusterAdmin admin = ClusterAdmin.open(context, writes.level(), writes::proposeHere, memberThread);
             BooleanSupplier stopped = () -> writes.isStopping() || applier.isHalted();
             Reads reads = Reads.open(
                     config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);

@@ -17,17 +17,13 @@ import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
-import io.trivet.statemachine.outcome.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,34 +38,24 @@ public final class ClusterAdmin {
     private final VoterReconciler voters;
     private final MemberChanges changes;
     private final LeadershipTransfer transfer;
-    private final BiFunction<Integer, Deadline, CompletableFuture<Void>> requireLevel;
+    private final ClusterLevel level;
 
     private ClusterAdmin(
             RaftContext context,
             VoterReconciler voters,
             MemberChanges changes,
             LeadershipTransfer transfer,
-            BiFunction<Integer, Deadline, CompletableFuture<Void>> requireLevel) {
+            ClusterLevel level) {
         this.context = context;
         this.members = context.members();
         this.voters = voters;
         this.changes = changes;
         this.transfer = transfer;
-        this.requireLevel = requireLevel;
+        this.level = level;
     }
 
-    /**
-     * @param level the cluster's
-     * @param requireLevel fails unless every member understands a level, to which the leader raises the cluster then
-     * @param propose appends a command, on the leader
-     * @param thread for calls that JRaft may block
-     */
-    public static ClusterAdmin open(
-            RaftContext context,
-            IntSupplier level,
-            BiFunction<Integer, Deadline, CompletableFuture<Void>> requireLevel,
-            BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose,
-            TimerThread thread) {
+    /** @param thread for calls that JRaft may block */
+    public static ClusterAdmin open(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
         Supplier<Membership> members = context.members()::current;
         VoterReconciler voters = new VoterReconciler(
                 context.scheduler(),
@@ -77,12 +63,12 @@ public final class ClusterAdmin {
                 members,
                 context.leadership(),
                 member -> context.probe().statusOf(Members.addressed(member)),
-                propose,
+                proposer,
                 thread);
-        MemberChanges changes =
-                new MemberChanges(members, level, context.leadership(), voters, context.probe(), propose, thread);
+        MemberChanges changes = new MemberChanges(
+                members, level::current, context.leadership(), voters, context.probe(), proposer, thread);
         LeadershipTransfer transfer = new LeadershipTransfer(context.jraft(), context.raftState(), thread);
-        return new ClusterAdmin(context, voters, changes, transfer, requireLevel);
+        return new ClusterAdmin(context, voters, changes, transfer, level);
     }
 
     /** Keeps the voters as the members say, on the leader. Has to run at intervals, on the thread given to {@link #open}. */
@@ -211,7 +197,7 @@ public final class ClusterAdmin {
 
     /** A leader of an older build would add an observer as a voter, so that is found out before it is asked. */
     private CompletableFuture<Void> withObservers(Supplier<CompletableFuture<Void>> change, Deadline deadline) {
-        return requireLevel.apply(Level.THIRD_RELEASE, deadline).thenCompose(understood -> change.get());
+        return level.require(Level.THIRD_RELEASE, deadline).thenCompose(understood -> change.get());
     }
 
     /**

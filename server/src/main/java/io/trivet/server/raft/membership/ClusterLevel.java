@@ -1,5 +1,7 @@
 package io.trivet.server.raft.membership;
 
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
@@ -9,9 +11,8 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
-import io.trivet.statemachine.command.Write;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,27 +28,32 @@ import org.slf4j.LoggerFactory;
 public final class ClusterLevel implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLevel.class);
 
+    /** A raise ends sooner when this node stops leading. */
+    private static final Duration RAISE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final Scheduler scheduler;
     private final Store store;
     private final Leadership leadership;
     private final Supplier<CompletableFuture<ClusterStatus>> members;
-    private final Function<Write, CompletableFuture<?>> propose;
+    private final Proposer proposer;
+
     private CompletableFuture<ClusterStatus> running = CompletableFuture.completedFuture(null);
 
     /**
      * @param store has the cluster's level
      * @param members asks all members for their status
-     * @param propose appends a write on this node, which must lead; completes when it is applied or this node does
-     *     not lead any more
      */
     public ClusterLevel(
+            Scheduler scheduler,
             Store store,
             Leadership leadership,
             Supplier<CompletableFuture<ClusterStatus>> members,
-            Function<Write, CompletableFuture<?>> propose) {
+            Proposer proposer) {
+        this.scheduler = scheduler;
         this.store = store;
         this.leadership = leadership;
         this.members = members;
-        this.propose = propose;
+        this.proposer = proposer;
     }
 
     /** The cluster's level in this node's store. */
@@ -81,10 +87,14 @@ public final class ClusterLevel implements Runnable {
     /**
      * Makes sure that all members understand a level and, if this node leads, that the cluster has it.
      *
-     * @return fails with {@link Failure.Unavailable} when a member is too old, or may be
+     * @return fails with {@link Failure.Unavailable} when a member is too old, or may be, and at the deadline
      */
-    public CompletableFuture<Void> require(int needed) {
-        return askAndRaise().thenAccept(found -> check(needed, found));
+    public CompletableFuture<Void> require(int needed, Deadline deadline) {
+        return needed <= current()
+                ? CompletableFuture.completedFuture(null)
+                : deadline.bound(
+                        askAndRaise().thenAccept(found -> check(needed, found)),
+                        () -> FailureException.noLeader("the cluster's level was not raised in time"));
     }
 
     /**
@@ -106,13 +116,14 @@ public final class ClusterLevel implements Runnable {
         if (understood <= current() || !leadership.isEstablished()) {
             return CompletableFuture.completedFuture(found);
         }
-        Write write = new Write(new Command.RaiseLevel(understood));
-        return propose.apply(write).handle((outcome, failure) -> {
-            if (failure == null) {
-                LOG.info("the cluster has level {} now, as all members understand it", understood);
-            }
-            return found; // after a failure the next check tries again
-        });
+        Deadline deadline = Deadline.after(RAISE_TIMEOUT, scheduler);
+        return proposer.proposeHere(new Command.RaiseLevel(understood), deadline)
+                .handle((outcome, failure) -> {
+                    if (failure == null) {
+                        LOG.info("the cluster has level {} now, as all members understand it", understood);
+                    }
+                    return found; // after a failure the next check tries again
+                });
     }
 
     private void check(int needed, ClusterStatus found) {

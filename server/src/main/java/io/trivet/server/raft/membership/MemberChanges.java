@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -40,14 +39,13 @@ final class MemberChanges {
     private final Leadership leadership;
     private final VoterReconciler reconciler;
     private final ClusterProbe probe;
-    private final BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose;
+    private final Proposer proposer;
     private final Executor thread;
     private String lastRefusal = "";
 
     /**
      * @param members the members in the log or, while it has none, those that formed the cluster
      * @param level the cluster's level
-     * @param propose appends a command, on the leader
      * @param thread the reconciler's, which JRaft may block
      */
     MemberChanges(
@@ -56,14 +54,14 @@ final class MemberChanges {
             Leadership leadership,
             VoterReconciler reconciler,
             ClusterProbe probe,
-            BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose,
+            Proposer proposer,
             Executor thread) {
         this.members = members;
         this.level = level;
         this.leadership = leadership;
         this.reconciler = reconciler;
         this.probe = probe;
-        this.propose = propose;
+        this.proposer = proposer;
         this.thread = thread;
     }
 
@@ -257,7 +255,7 @@ final class MemberChanges {
         if (command.level() > level.getAsInt()) {
             throw FailureException.noLeader("this node does not lead yet");
         }
-        return propose.apply(command, deadline).thenAccept(outcome -> {
+        return proposer.proposeHere(command, deadline).thenAccept(outcome -> {
             if (outcome instanceof Outcome.MembersChanged changed && !changed.changed()) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because("another change came first");
             }

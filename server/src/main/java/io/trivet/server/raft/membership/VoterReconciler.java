@@ -13,14 +13,12 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
-import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +52,7 @@ public final class VoterReconciler implements Runnable {
     private final Supplier<Membership> desired;
     private final Leadership leadership;
     private final Function<Member, MemberStatus> status;
-    private final BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose;
+    private final Proposer proposer;
     private final Executor thread;
 
     private volatile @Nullable StableVoters stableVoters;
@@ -67,7 +65,6 @@ public final class VoterReconciler implements Runnable {
     /**
      * @param desired the members in the log or, while it has none, those that formed the cluster
      * @param status asks a member for it; may block for a second
-     * @param propose appends a command, on the leader
      * @param thread runs everything here, {@link #run} included
      */
     public VoterReconciler(
@@ -76,14 +73,14 @@ public final class VoterReconciler implements Runnable {
             Supplier<Membership> desired,
             Leadership leadership,
             Function<Member, MemberStatus> status,
-            BiFunction<Command, Deadline, CompletableFuture<Outcome>> propose,
+            Proposer proposer,
             Executor thread) {
         this.scheduler = scheduler;
         this.node = node;
         this.desired = desired;
         this.leadership = leadership;
         this.status = status;
-        this.propose = propose;
+        this.proposer = proposer;
         this.thread = thread;
         this.retryAt = scheduler.nanoTime();
     }
@@ -182,7 +179,7 @@ public final class VoterReconciler implements Runnable {
      */
     private void remind() {
         if (newVoter != null && reminder.isDone() && status.apply(newVoter).appliedIndex() >= node.getLastLogIndex()) {
-            reminder = propose.apply(new Command.Compact(0), Deadline.after(PROPOSAL, scheduler));
+            reminder = proposer.proposeHere(new Command.Compact(0), Deadline.after(PROPOSAL, scheduler));
         }
     }
 
@@ -278,7 +275,7 @@ public final class VoterReconciler implements Runnable {
     /** Begins the next step; null when there is none. */
     private @Nullable CompletableFuture<Void> next(Membership members, Set<PeerId> voters) {
         if (members.index() == 0) {
-            return propose.apply(new Command.ChangeMembers(members), Deadline.after(PROPOSAL, scheduler))
+            return proposer.proposeHere(new Command.ChangeMembers(members), Deadline.after(PROPOSAL, scheduler))
                     .thenAccept(outcome -> {});
         }
         Set<PeerId> staleVoters = new HashSet<>(voters);

@@ -121,11 +121,12 @@ public final class Writes {
                 gate,
                 storage.metrics());
         ClusterLevel level = new ClusterLevel(
+                scheduler,
                 store,
                 context.leadership(),
                 context::ask,
-                raise -> proposer.propose(
-                        List.of(raise), Deadline.after(LEVEL_CHECK_INTERVAL, scheduler), Runnable::run));
+                (raise, deadline) -> proposer.propose(List.of(new Write(raise)), deadline, Runnable::run)
+                        .thenApply(outcomes -> outcomes.get(0)));
         ForwardMetrics forwardMetrics = new ForwardMetrics(metrics);
         WriteForwarder forwarder = new WriteForwarder(scheduler, context.transport(), forwardMetrics);
         context.leadership().onSuccession(() -> timer.after(STATUS_AGE_NANOS, forwarder::leaderReplaced));
@@ -213,7 +214,7 @@ public final class Writes {
         return TimedRequest.timed(
                 thread,
                 Wait.LEADER,
-                () -> requireLevel(write.level(), deadline)
+                () -> level.require(write.level(), deadline)
                         .thenCompose(known -> admitted(1, deadline, () -> forward(leader, write, deadline, thread))));
     }
 
@@ -232,19 +233,8 @@ public final class Writes {
         });
     }
 
-    /**
-     * Fails unless every member understands a level; if this node leads, the cluster has it then.
-     *
-     * @param deadline after which it fails
-     */
-    public CompletableFuture<Void> requireLevel(int needed, Deadline deadline) {
-        return needed <= level.current() ? CompletableFuture.completedFuture(null) : required(needed, deadline);
-    }
-
-    /** A leader that is too old could not even read what needs a higher level, so that is found out before it is sent. */
-    private CompletableFuture<Void> required(int needed, Deadline deadline) {
-        return deadline.bound(
-                level.require(needed), () -> FailureException.noLeader("the cluster's level was not raised in time"));
+    public ClusterLevel level() {
+        return level;
     }
 
     private CompletableFuture<List<Outcome>> raisedAndProposed(List<Write> writes, Deadline deadline, Executor thread) {
@@ -261,7 +251,7 @@ public final class Writes {
                     : proposeHere(writes, deadline, thread);
         }
         int raised = needed;
-        return required(needed, deadline)
+        return level.require(needed, deadline)
                 .thenCompose(known -> raised <= level.current()
                         ? proposeHere(writes, deadline, thread)
                         : failed(Cause.NO_LEADER, "this node does not lead yet"));

@@ -160,10 +160,12 @@ class WritesTest {
                 new SpaceGate(() -> shortage, () -> compactionFreesSpace, store),
                 new WriteMetrics(new Metrics()));
         ClusterLevel level = new ClusterLevel(
+                SystemScheduler.INSTANCE,
                 store,
                 leadership,
                 () -> CompletableFuture.completedFuture(found()),
-                raise -> proposer.propose(List.of(raise), in20Seconds(), Runnable::run));
+                (raise, deadline) -> proposer.propose(List.of(new Write(raise)), deadline, Runnable::run)
+                        .thenApply(outcomes -> outcomes.get(0)));
         ForwardMetrics metrics = new ForwardMetrics(new Metrics());
         WriteForwarder forwarder = new WriteForwarder(SystemScheduler.INSTANCE, network.transport, metrics);
         leadership.onSuccession(forwarder::leaderReplaced);
