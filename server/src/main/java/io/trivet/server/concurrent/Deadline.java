@@ -43,6 +43,15 @@ public final class Deadline {
     }
 
     /**
+     * Runs a task up to 20 ms after the deadline, unless it is cancelled.
+     *
+     * @param task runs on the timer's thread, and must not block
+     */
+    public Scheduler.Timeout then(Runnable task) {
+        return scheduler.at(nanos, task);
+    }
+
+    /**
      * A future that follows another one until the deadline, and then fails. It fails up to 20 ms late, on the timer's
      * thread, which must not be blocked. The other future is not changed: the work behind it goes on.
      *
@@ -53,7 +62,7 @@ public final class Deadline {
             return future;
         }
         CompletableFuture<T> bounded = new CompletableFuture<>();
-        Scheduler.Timeout passing = scheduler.at(nanos, () -> bounded.completeExceptionally(late.get()));
+        Scheduler.Timeout passing = then(() -> bounded.completeExceptionally(late.get()));
         future.whenComplete((value, failure) -> {
             passing.cancel();
             if (failure == null) {

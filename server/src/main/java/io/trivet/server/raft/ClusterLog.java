@@ -1,21 +1,40 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.write.ClusterClock;
-import io.trivet.server.raft.write.Writes;
+import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The log as the running node provides it. */
-record ClusterLog(Writes writes, Reads reads, ClusterClock clock) implements ReplicatedLog {
+record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterClock clock, LongSupplier writingNanos)
+        implements ReplicatedLog {
+    /**
+     * Also tells a timed request what it has waited for. On the leader that is the disk while the log is writing, and otherwise
+     * the other members.
+     */
     @Override
     public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
-        return writes.propose(write, deadline, thread);
+        if (!(thread instanceof TimedRequest) || !isLeader()) {
+            return TimedRequest.timed(thread, Wait.LEADER, () -> writes.propose(write, deadline, thread));
+        }
+        long begun = scheduler.nanoTime();
+        long writing = writingNanos.getAsLong();
+        return writes.propose(write, deadline, thread).whenComplete((outcome, failure) -> {
+            long nanos = scheduler.nanoTime() - begun;
+            long disk = Math.max(0, Math.min(nanos, writingNanos.getAsLong() - writing));
+            TimedRequest.waited(thread, Wait.DISK, disk);
+            TimedRequest.waited(thread, Wait.MAJORITY, nanos - disk);
+        });
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.read.Reads;
-import io.trivet.server.raft.write.Writes;
+import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.Write;
@@ -48,7 +48,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private volatile @Nullable Parts parts;
 
     /** What answers the requests once this node is part of the cluster. */
-    record Parts(Writes writes, Reads reads, RaftContext context, ClusterAdmin admin, NodeIdentity identity) {
+    record Parts(WriteQueue writes, Reads reads, RaftContext context, ClusterAdmin admin, NodeIdentity identity) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
          * leader: when a cluster has just been formed, the members that ask have to vote for it.
@@ -161,7 +161,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     /**
      * Decodes the writes before they are proposed, so that nothing gets into the log that a replica could not read.
      */
-    private static CompletableFuture<PeerResponse> propose(Writes writes, byte[] body, Deadline deadline) {
+    private static CompletableFuture<PeerResponse> propose(WriteQueue writes, byte[] body, Deadline deadline) {
         List<Write> forwarded = ProposalCodec.decode(ByteBuffer.wrap(body)).writes();
         return writes.proposeForwarded(forwarded, deadline)
                 .thenApply(outcomes -> PeerResponse.ok(OutcomeCodec.encode(outcomes)));

@@ -14,6 +14,7 @@ import io.trivet.server.raft.election.Elections;
 import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.LagMonitor;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
@@ -30,11 +31,15 @@ import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.SnapshotSchedule;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.write.ClusterClock;
+import io.trivet.server.raft.write.JRaftSender;
 import io.trivet.server.raft.write.LogApplier;
-import io.trivet.server.raft.write.Writes;
+import io.trivet.server.raft.write.QueueMetrics;
+import io.trivet.server.raft.write.SpaceGate;
+import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -62,13 +67,17 @@ public final class RaftService implements AutoCloseable {
     private static final int RPC_THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private final Resources resources;
-    private final Writes writes;
+    private final WriteQueue writes;
     private final ReplicatedLog log;
     private final ClusterAdmin cluster;
     private final BooleanSupplier spaceIsTight;
 
     private RaftService(
-            Resources resources, Writes writes, ReplicatedLog log, ClusterAdmin cluster, BooleanSupplier spaceIsTight) {
+            Resources resources,
+            WriteQueue writes,
+            ReplicatedLog log,
+            ClusterAdmin cluster,
+            BooleanSupplier spaceIsTight) {
         this.resources = resources;
         this.writes = writes;
         this.log = log;
@@ -216,8 +225,21 @@ public final class RaftService implements AutoCloseable {
             });
             timer.execute(reportApplied);
 
-            Writes writes = Writes.open(config, context, store, storage, clock, timer, metrics);
-            ClusterAdmin admin = ClusterAdmin.open(context, writes.level(), writes::proposeHere, memberThread);
+            QueueMetrics queueMetrics = new QueueMetrics(metrics);
+            SpaceGate gate = new SpaceGate(context.space()::shortage, space::compactionFreesSpace, store);
+            JRaftSender sender = new JRaftSender(context, store, clock, gate, queueMetrics);
+            ClusterLevel level = new ClusterLevel(scheduler, store, leadership, context::ask, sender);
+            WriteQueue writes = new WriteQueue(
+                    scheduler,
+                    timer,
+                    sender,
+                    leadership,
+                    level,
+                    queueMetrics,
+                    config.limits().maxInflightWrites(),
+                    config.raft().electionTimeout());
+            leadership.onSuccession(writes::leaderChanged);
+            ClusterAdmin admin = ClusterAdmin.open(context, level, sender, memberThread);
             BooleanSupplier stopped = () -> writes.isStopping() || applier.isHalted();
             Reads reads = Reads.open(
                     config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
@@ -230,7 +252,14 @@ public final class RaftService implements AutoCloseable {
             begun.started();
             memberThread.every(MEMBER_CHECK_INTERVAL, admin.voters());
             reads.keepFresh(scheduler, config.raft().freshnessProbeInterval(), timer);
-            writes.watch(context.space(), timer);
+            timer.every(Duration.ofSeconds(1), level);
+            timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
+                context.space().run();
+                if (!context.space().shortage().isEmpty()) {
+                    // It changes nothing. Without a new entry no member could take a snapshot, and delete the last.
+                    sender.proposeHere(new Command.Compact(0), Deadline.after(SNAPSHOT_CHECK_INTERVAL, scheduler));
+                }
+            });
             timer.every(KEEP_ALIVE, network::keepAlive);
             timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, folder, timer, fatal));
             SnapshotSchedule snapshots = storage.schedule(jraft, config.raft());
@@ -254,7 +283,7 @@ public final class RaftService implements AutoCloseable {
             return new RaftService(
                     this,
                     writes,
-                    new ClusterLog(writes, reads, clock),
+                    new ClusterLog(scheduler, writes, reads, clock, storage::writingNanos),
                     admin,
                     () -> (space.isTight() || !context.space().shortage().isEmpty()) && space.compactionFreesSpace());
         }

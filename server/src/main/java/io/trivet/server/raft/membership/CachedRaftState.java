@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; nothing blocks.
  */
 public final class CachedRaftState {
+    /** In a node, writes may go to a leader that was replaced for as long, and reads ask it. */
+    public static final Duration MAX_AGE = Duration.ofMillis(10);
+
     private final Scheduler scheduler;
     private final Node node;
     private final Lock lock;

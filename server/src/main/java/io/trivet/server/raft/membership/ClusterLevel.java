@@ -69,19 +69,13 @@ public final class ClusterLevel implements Runnable {
         }
     }
 
-    /** Whether the first write of the cluster is still to come, and its level may have to be raised before. */
-    public boolean precedesFirstWrite() {
-        return store.revision() == 0 && current() < Level.NEWEST;
-    }
-
-    /** Whether this node leads and may raise the level; JRaft calls it the leader a moment before. */
-    public boolean mayRaise() {
-        return leadership.isEstablished();
-    }
-
-    /** Raises the level as {@link #run} does; completes normally in any case. */
-    public CompletableFuture<Void> tryToRaise() {
-        return askAndRaise().handle((found, failure) -> null);
+    /**
+     * Whether a write of a level has to wait for {@link #require}. So has the first write of a cluster, on the leader;
+     * otherwise chance would decide whether it is revision 1 or 2.
+     */
+    public boolean holdsBack(int needed) {
+        int level = current();
+        return needed > level || (level < Level.NEWEST && store.revision() == 0 && leadership.isEstablished());
     }
 
     /**
@@ -90,7 +84,7 @@ public final class ClusterLevel implements Runnable {
      * @return fails with {@link Failure.Unavailable} when a member is too old, or may be, and at the deadline
      */
     public CompletableFuture<Void> require(int needed, Deadline deadline) {
-        return needed <= current()
+        return !holdsBack(needed)
                 ? CompletableFuture.completedFuture(null)
                 : deadline.bound(
                         askAndRaise().thenAccept(found -> check(needed, found)),

@@ -9,7 +9,6 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.Store;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -33,9 +32,6 @@ public record RaftContext(
         Supplier<MemberStatus> status,
         ClusterProbe probe,
         ClusterSpace space) {
-    /** Writes may go to a leader that was replaced for as long, and reads ask it. */
-    private static final Duration STATUS_AGE = Duration.ofMillis(10);
-
     /**
      * @param jraft runs already
      * @param version of this software, which other members see
@@ -54,7 +50,8 @@ public record RaftContext(
             Supplier<String> shortage,
             Supplier<Loading> loading) {
         String self = config.nodeId();
-        CachedRaftState raftState = new CachedRaftState(scheduler, jraft, StateLock.forReading(jraft), STATUS_AGE);
+        CachedRaftState raftState =
+                new CachedRaftState(scheduler, jraft, StateLock.forReading(jraft), CachedRaftState.MAX_AGE);
         boolean founder = !members.firstVoters().isEmpty();
         boolean holdsLevel = config.raft().holdLevel();
         OwnStatus status =

@@ -9,19 +9,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long the stages of a write take. The log's thread calls {@link #appended}, any thread {@link #gathered} and
- * {@link #proposing}, and the apply thread everything else.
+ * How long the stages of a write take. The log's thread calls {@link #appended}, and the apply thread everything else.
  */
 public final class WriteMetrics {
-    private static final String STAGE = "trivet.write.stage";
-    private static final String STAGE_IS = "The parts of a write";
 
     /** How many appends are remembered. That is enough, as a leader applies what it appended a moment ago. */
     private static final int REMEMBERED = 256;
 
     private record Append(long firstIndex, long lastIndex, long begun, long ended) {}
 
-    private final Timer gathered;
     private final Timer queued;
     private final Timer appended;
     private final Timer replicated;
@@ -29,34 +25,26 @@ public final class WriteMetrics {
     private final Timer log;
     private final Timer etcdsLog;
     private final DistributionSummary logEntries;
-    private final DistributionSummary entryWrites;
     private final Timer apply;
     private final DistributionSummary applyEntries;
     private final AtomicReferenceArray<@Nullable Append> appends = new AtomicReferenceArray<>(REMEMBERED);
     private volatile int newest;
 
     public WriteMetrics(Metrics metrics) {
-        gathered = metrics.timer(STAGE, STAGE_IS, "stage", "gathered");
-        queued = metrics.timer(STAGE, STAGE_IS, "stage", "queued");
-        appended = metrics.timer(STAGE, STAGE_IS, "stage", "appended");
-        replicated = metrics.timer(STAGE, STAGE_IS, "stage", "replicated");
-        applied = metrics.timer(STAGE, STAGE_IS, "stage", "applied");
+        queued = stage(metrics, "queued");
+        appended = stage(metrics, "appended");
+        replicated = stage(metrics, "replicated");
+        applied = stage(metrics, "applied");
         log = metrics.timer("trivet.log.append", "Synced writes to this node's log");
         etcdsLog = metrics.etcdsDiskTimer("etcd.disk.wal.fsync.duration", "Synced writes to this node's log");
         logEntries = metrics.sizes("trivet.log.append.entries", "Entries in each synced write to the log");
-        entryWrites = metrics.sizes("trivet.log.entry.writes", "Writes in each log entry that this node proposed");
         apply = metrics.timer("trivet.apply", "Writes of committed entries to the store");
         applyEntries = metrics.sizes("trivet.apply.entries", "Entries in each write to the store");
     }
 
-    /** A write has waited this long for those before it, and is now proposed. */
-    public void gathered(long nanos) {
-        gathered.record(nanos, TimeUnit.NANOSECONDS);
-    }
-
-    /** An entry with this many writes is proposed. */
-    public void proposing(int writes) {
-        entryWrites.record(writes);
+    /** The timer for one part of a write. */
+    public static Timer stage(Metrics metrics, String name) {
+        return metrics.timer("trivet.write.stage", "The parts of a write", "stage", name);
     }
 
     /**

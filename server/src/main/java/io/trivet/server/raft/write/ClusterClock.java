@@ -4,7 +4,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.ClusterTime;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -63,6 +67,18 @@ public final class ClusterClock {
     /** The time now, as far as this node knows: other than on the leader it may be a little behind. */
     public long millis() {
         return NANOSECONDS.toMillis(nanoTime.getAsLong() + ahead);
+    }
+
+    /**
+     * The entry for writes that this node appends as the leader. It has the cluster's time if a write needs it, or has an
+     * idempotency key, which is kept for a day of that time.
+     */
+    public Proposal stamp(List<Write> writes, long wallMillis) {
+        boolean needsTime = false;
+        for (Write write : writes) {
+            needsTime |= write.level() >= Level.EXPIRY || write.idempotencyKey() != null;
+        }
+        return new Proposal(Math.max(0, wallMillis), needsTime ? millis() : 0, writes);
     }
 
     /** Whether this node may say what time it is: it leads, and has applied what leaders before it have said. */

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Other writes
  * continue. So do locks: they expire, and a client that has waited for one asks again to get it. Thread-safe.
  */
-final class SpaceGate {
+public final class SpaceGate {
     /** To compact more revisions takes long, and is done in steps elsewhere. */
     private static final int MAX_COMPACTED = 2_000;
 
@@ -35,7 +35,7 @@ final class SpaceGate {
      * @param shortage which member has no space, and why; empty when all have
      * @param compactionFreesSpace whether compaction would free space
      */
-    SpaceGate(Supplier<String> shortage, BooleanSupplier compactionFreesSpace, Store store) {
+    public SpaceGate(Supplier<String> shortage, BooleanSupplier compactionFreesSpace, Store store) {
         this.shortage = shortage;
         this.compactionFreesSpace = compactionFreesSpace;
         this.store = store;
@@ -44,7 +44,7 @@ final class SpaceGate {
     /**
      * Appends the commands that are allowed.
      *
-     * @param append appends writes as one entry; the one before must be applied
+     * @param append appends writes as one entry
      * @return the outcomes of all, in their order; {@link Outcome.OutOfSpace} of those that were refused
      */
     CompletableFuture<List<Outcome>> append(

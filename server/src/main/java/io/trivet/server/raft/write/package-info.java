@@ -1,4 +1,15 @@
-/** The way of a write into the log, and of its outcome back. */
+/**
+ * The way of a write into the log, and of its outcome back.
+ *
+ * <ol>
+ *   <li>{@link WriteQueue} holds the write until it is its turn, and puts it into a batch.
+ *   <li>{@link JRaftSender} appends the batch if this node leads and {@link SpaceGate} lets it pass. Otherwise it sends
+ *       the batch to the leader, where {@code PeerService} adds it to that node's queue.
+ *   <li>JRaft has a majority sync the entry, each in its {@code JRaftLogStorage}.
+ *   <li>{@link LogApplier} applies the entry to the {@code Store}, on every member.
+ *   <li>On the leader, {@link PendingProposal} brings the outcomes back to the queue, which completes the write.
+ * </ol>
+ */
 @NullMarked
 package io.trivet.server.raft.write;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
@@ -14,6 +15,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerCodecTest {
 
@@ -105,8 +108,28 @@ class PeerCodecTest {
         assertThrows(IOException.class, () -> PeerCodec.decodeRequest(bytes));
     }
 
+    /** All releases know these names. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NO_LEADER",
+                "OVERLOADED",
+                "BEHIND",
+                "STARTING",
+                "UPGRADE_ALL_MEMBERS",
+                "MEMBER_UNREACHABLE",
+                "TRANSFER_FAILED",
+                "STOPPING"
+            })
+    void when_aMemberIsUnavailable_then_itsReasonKeepsItsName(String name) throws IOException {
+        byte[] sent = PeerCodec.encode(new PeerResponse(PeerResponse.Result.UNAVAILABLE, name, "why", new byte[0]));
+        FailureException failure = assertThrows(FailureException.class, PeerCodec.decodeResponse(sent)::orThrow);
+        assertEquals(name.equals("BEHIND"), failure.failure() instanceof Failure.Late);
+        assertEquals(hex(sent), hex(PeerCodec.encode(PeerResponse.failed(failure))));
+    }
+
     @Test
-    void when_failureIsNotOfThisPackage_then_outcomeIsUnknown() {
+    void when_failureHasNoNameOnTheWire_then_outcomeIsUnknown() {
         assertEquals(
                 PeerResponse.Result.UNKNOWN,
                 PeerResponse.failed(new IllegalStateException("x")).result());

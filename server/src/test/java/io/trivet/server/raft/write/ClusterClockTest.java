@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.statemachine.command.HeldLock;
+import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +40,17 @@ class ClusterClockTest {
     void when_nodeStarts_then_itGoesOnFromTheStore() {
         pass(300);
         assertEquals(5_300, clock.millis());
+    }
+
+    /** An idempotency key is known for a day of that time, whatever the leader's wall clock says. */
+    @Test
+    void when_aWriteNeedsTheTime_then_itsEntryHasIt() {
+        Write plain = TestQueue.put(1);
+        Write once = new Write(plain.command(), null, new IdempotencyKey(new byte[] {1}, new byte[] {1}), null);
+        Write locked = new Write(plain.command(), null, null, new HeldLock(new byte[] {1}, 1));
+        assertEquals(new Proposal(9, 0, List.of(plain)), clock.stamp(List.of(plain), 9));
+        assertEquals(new Proposal(9, 5_000, List.of(once, plain)), clock.stamp(List.of(once, plain), 9));
+        assertEquals(new Proposal(0, 5_000, List.of(locked)), clock.stamp(List.of(locked), -1));
     }
 
     @Test

@@ -5,14 +5,17 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.storage.WriteMetrics;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Writes that go to the leader. Thread-safe. */
-final class ForwardMetrics {
+/** How long writes wait in the {@link WriteQueue}, and in what batches they leave it. Thread-safe. */
+public final class QueueMetrics {
     private static final String FORWARDS = "trivet.forwards";
     private static final String FORWARDS_IS = "Writes that this node sent to the leader";
 
+    private final Timer gathered;
+    private final DistributionSummary entryWrites;
     private final Counter answered;
     private final Counter notApplied;
     private final Counter unknown;
@@ -20,7 +23,9 @@ final class ForwardMetrics {
     private final DistributionSummary writes;
     private final Timer wait;
 
-    ForwardMetrics(Metrics metrics) {
+    public QueueMetrics(Metrics metrics) {
+        gathered = WriteMetrics.stage(metrics, "gathered");
+        entryWrites = metrics.sizes("trivet.log.entry.writes", "Writes in each log entry that this node proposed");
         answered = metrics.counter(FORWARDS, FORWARDS_IS, "outcome", "answered");
         notApplied = metrics.counter(FORWARDS, FORWARDS_IS, "outcome", "not_applied");
         unknown = metrics.counter(FORWARDS, FORWARDS_IS, "outcome", "unknown");
@@ -30,29 +35,28 @@ final class ForwardMetrics {
                 "trivet.forward.wait", "How long writes waited until those before them were answered by the leader");
     }
 
-    /** A write has waited this long before it was sent. */
-    void waited(long nanos) {
-        wait.record(nanos, TimeUnit.NANOSECONDS);
+    /** A batch leaves the queue. A write that has waited for a leader does not count: these timers tell of the load. */
+    void waited(Batch batch, boolean isAppended, long now) {
+        for (PendingWrite write : batch) {
+            if (write.patience == null) {
+                (isAppended ? gathered : wait).record(now - write.since, TimeUnit.NANOSECONDS);
+            }
+        }
+    }
+
+    /** An entry with this many writes is proposed. */
+    void appending(int count) {
+        entryWrites.record(count);
     }
 
     /** A message with this many writes is sent. */
-    void sending(int count) {
+    void forwarding(int count) {
         writes.record(count);
     }
 
-    /**
-     * A forwarded write has ended.
-     *
-     * @param failure null when the leader answered
-     */
-    void ended(@Nullable Throwable failure) {
-        if (failure == null) {
-            answered.increment();
-        } else if (Failure.of(failure) instanceof Failure.Unavailable) {
-            notApplied.increment();
-        } else {
-            unknown.increment();
-        }
+    /** @param failure null when the leader has answered the message */
+    void forwarded(int count, @Nullable Throwable failure) {
+        (failure == null ? answered : Failure.causeOf(failure) != null ? notApplied : unknown).increment(count);
     }
 
     /** Another node has sent this many writes. */

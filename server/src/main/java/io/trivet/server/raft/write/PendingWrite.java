@@ -1,0 +1,74 @@
+package io.trivet.server.raft.write;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.FailureException;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.outcome.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's write in the {@link WriteQueue}, or the writes of another member's message, which stay together. The queue's
+ * lock guards the fields that change.
+ */
+final class PendingWrite {
+    final List<Write> writes;
+    final Deadline deadline;
+    final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
+
+    /** Whether another member has sent it. It then goes into this node's log, or back to that member. */
+    final boolean isForwarded;
+
+    /** When it came, by {@link Scheduler#nanoTime}. */
+    final long since;
+
+    final int bytes;
+
+    /** The level that the cluster needs for it. */
+    final int level;
+
+    /** The leader for which the members have confirmed that level. */
+    @Nullable Window levelConfirmedFor;
+
+    /** Whether it may be in a leader's log. Only that leader's refusal makes this false again. */
+    boolean isSent;
+
+    /** False from its deadline on: its client may have been told that nothing has happened. */
+    boolean maySend = true;
+
+    /** Why no leader has taken it so far; null while it has only waited for its turn. */
+    @Nullable FailureException refusal;
+
+    /** Until when it waits for the next leader; null until it has missed one. */
+    @Nullable Deadline patience;
+
+    PendingWrite(List<Write> writes, Deadline deadline, boolean isForwarded, long since) {
+        this.writes = writes;
+        this.deadline = deadline;
+        this.isForwarded = isForwarded;
+        this.since = since;
+        int allBytes = 0;
+        int highest = Level.OLDEST;
+        for (Write write : writes) {
+            allBytes += write.expectedBytes();
+            highest = Math.max(highest, write.level());
+        }
+        this.bytes = allBytes;
+        this.level = highest;
+    }
+
+    boolean hasLostPatience() {
+        return patience != null && patience.hasPassed();
+    }
+
+    boolean sharesEntry() {
+        return writes.get(0).sharesEntry();
+    }
+
+    static FailureException timedOut() {
+        return FailureException.unknown("the deadline passed before the write was known to be applied");
+    }
+}

@@ -1,0 +1,91 @@
+package io.trivet.server.raft.write;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.failure.FailureException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the next batch may go to one leader, as Nagle's algorithm (RFC 896) does for bytes: writes wait while
+ * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
+ * is not committed before an earlier one anyway. A full batch does not wait.
+ *
+ * <p>After an entry the leader lingers. Clients usually write again as soon as they are answered; without the pause they
+ * would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as were
+ * under way before, and at the latest after {@link #LINGER} of the time that the entry took. A lone writer never waits.
+ *
+ * <p>Each new leader gets a new window, so that batches in flight to one that hangs hold nothing back. The lock of the
+ * {@link WriteQueue} guards it.
+ */
+final class Window {
+    /** With two, fewer writes would share the cost of each. */
+    private static final int ENTRIES_IN_FLIGHT = 1;
+
+    /** With one, the leader would usually start an entry while its answer to the previous message is still on the way. */
+    static final int MESSAGES_IN_FLIGHT = 3;
+
+    /** If it is shorter, many writers miss the next batch. */
+    private static final double LINGER = 0.6;
+
+    /** After a stall, the clients that were writing may have given up. */
+    private static final long MAX_LINGER_NANOS = Duration.ofMillis(20).toNanos();
+
+    /** Null while this node knows none. */
+    final @Nullable PeerId leader;
+
+    /** Whether the leader is this node. */
+    final boolean isHere;
+
+    /** Why nothing is sent now: there is no leader, or it has just refused a batch. Otherwise null. */
+    @Nullable FailureException refusal;
+
+    private int inFlight;
+
+    /** The entry after which the leader lingers, and for how many writes. */
+    private @Nullable Batch lingersAfter;
+
+    private int expectedWrites;
+
+    Window(@Nullable PeerId leader, boolean isHere) {
+        this.leader = leader;
+        this.isHere = isHere;
+        this.refusal = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;
+    }
+
+    /** Whether the next batch of these writes may go now. */
+    boolean isOpenFor(Batch waiting) {
+        boolean isFree = inFlight < (isHere ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
+                && (lingersAfter == null || waiting.size() >= expectedWrites);
+        return refusal == null && (isFree || waiting.isFull());
+    }
+
+    void sent() {
+        inFlight++;
+        lingersAfter = null;
+    }
+
+    /** A batch has its outcomes. Returns whether the leader lingers now; {@link #endLinger} must then follow. */
+    boolean answered(Batch batch, Batch waiting) {
+        inFlight--;
+        expectedWrites = batch.size() + waiting.size();
+        // No client writes again because of an entry such as a compaction.
+        lingersAfter = isHere && expectedWrites > 1 && batch.first().sharesEntry() ? batch : null;
+        return lingersAfter != null;
+    }
+
+    void failed() {
+        inFlight--;
+        lingersAfter = null;
+    }
+
+    static long lingerNanos(long entryNanos) {
+        return Math.min((long) (entryNanos * LINGER), MAX_LINGER_NANOS);
+    }
+
+    /** Ends the pause after an entry, but not a later one. */
+    void endLinger(Batch after) {
+        if (after.equals(lingersAfter)) {
+            lingersAfter = null;
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.trivet.server.raft.write;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.membership.ClusterLevel;
+import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A write queue on a clock that the test moves. The test ends each batch that is sent, and says which node leads. */
+public final class TestQueue implements WriteSender, AutoCloseable {
+    public static final PeerId SELF = new PeerId("n1", 1);
+    public static final PeerId OTHER = new PeerId("n2", 2);
+    static final PeerId THIRD = new PeerId("n3", 3);
+    static final int MAX_WRITES = 600;
+
+    public final ManualScheduler clock = new ManualScheduler();
+    public final List<Sent> sent = new ArrayList<>();
+    public final WriteQueue queue;
+    final Leadership leadership = new Leadership(clock, "n1", peer -> null);
+    final Metrics metrics = new Metrics();
+    final Store store;
+
+    PeerId leader;
+    MemberStatus otherStatus = status(Level.OLDEST, Level.OLDEST);
+    CompletableFuture<Void> membersAnswer = CompletableFuture.completedFuture(null);
+    Error thrownBySender;
+
+    /** An entry, or a message to another leader. */
+    public record Sent(PeerId to, List<Write> writes, Deadline deadline, CompletableFuture<List<Outcome>> outcomes) {
+        /** Each write gets an outcome whose revision is its number. */
+        public void end() {
+            outcomes.complete(numbers().stream().map(TestQueue::written).toList());
+        }
+
+        void fail(Throwable failure) {
+            outcomes.completeExceptionally(failure);
+        }
+
+        List<Integer> numbers() {
+            return writes.stream()
+                    .map(write -> write.command() instanceof Command.Put put ? (int) put.key()[0] : -1)
+                    .toList();
+        }
+    }
+
+    /** No node leads at first. */
+    public TestQueue(Path folder) {
+        store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        ClusterLevel level = new ClusterLevel(clock, store, leadership, this::members, this);
+        queue = new WriteQueue(
+                clock,
+                clock.timer("test"),
+                this,
+                leadership,
+                level,
+                new QueueMetrics(metrics),
+                MAX_WRITES,
+                Duration.ofSeconds(1));
+        leadership.onSuccession(queue::leaderChanged);
+    }
+
+    /** Has a node lead, or none, and tells the queue as the apply thread does. */
+    public void elect(PeerId next) {
+        leader = next;
+        if (leadership.isEstablished()) {
+            leadership.stopped(Status.OK());
+        }
+        if (SELF.equals(next)) {
+            leadership.started(leadership.term() + 1);
+        } else if (next != null) {
+            leadership.following(next, leadership.term() + 1);
+        }
+    }
+
+    public static Write put(int number) {
+        return put(number, 1);
+    }
+
+    static Write put(int number, int bytes) {
+        return new Write(new Command.Put(new byte[] {(byte) number}, new byte[bytes], "", Condition.ALWAYS));
+    }
+
+    static Outcome written(int number) {
+        return new Outcome.Written(number, true);
+    }
+
+    public Deadline in(Duration time) {
+        return Deadline.after(time, clock);
+    }
+
+    /** Applies writes as one entry. */
+    public List<Outcome> apply(List<Write> writes) {
+        ByteBuffer entry = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(0, writes)));
+        return store.apply(List.of(new Entry(store.appliedIndex() + 1, 1, entry)))
+                .get(0);
+    }
+
+    @Override
+    public PeerId self() {
+        return SELF;
+    }
+
+    @Override
+    public PeerId leader() {
+        return leader;
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> append(List<Write> writes) {
+        return forward(SELF, writes, null);
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> forward(PeerId to, List<Write> writes, Deadline deadline) {
+        if (thrownBySender != null) {
+            throw thrownBySender;
+        }
+        Sent batch = new Sent(to, writes, deadline, new CompletableFuture<>());
+        sent.add(batch);
+        return batch.outcomes();
+    }
+
+    private CompletableFuture<ClusterStatus> members() {
+        return membersAnswer.thenApply(answered -> new ClusterStatus(
+                "n1",
+                1,
+                0,
+                Math.max(store.level(), otherStatus.clusterLevel()),
+                List.of(view("n1", status(Level.TRANSACTIONS, store.level())), view("n2", otherStatus))));
+    }
+
+    private static MemberView view(String id, MemberStatus status) {
+        Address address = new Address(id, 1);
+        return new MemberView(new NodeConfig.Member(id, address, address), false, status, 0);
+    }
+
+    static MemberStatus status(int level, int clusterLevel) {
+        return new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", level, clusterLevel, "");
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}
