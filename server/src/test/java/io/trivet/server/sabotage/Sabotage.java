@@ -15,6 +15,7 @@ enum Sabotage {
     READS_WITHOUT_BARRIER(ReadsWithoutBarrier.class, "io.trivet.server.service.KeyValueService", named("barrier")),
     READ_JOINS_ROUND(ReadJoinsRound.class, "io.trivet.server.raft.read.ReadBarrier", named("finish")),
     FORWARDS_TWICE(ForwardsTwice.class, "io.trivet.server.raft.peer.PeerTransport", named("ask")),
+    SENT_TWICE(SentTwice.class, "io.trivet.server.raft.write.WriteQueue", named("isForLeaderChange")),
     UNKNOWN_AS_NOT_APPLIED(UnknownAsNotApplied.class, "io.trivet.server.failure.FailureException", named("unknown")),
     APPLIED_TWICE(
             AppliedTwice.class,

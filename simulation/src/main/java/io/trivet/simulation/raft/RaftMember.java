@@ -233,6 +233,10 @@ public final class RaftMember {
         }
         role = Role.FOLLOWER;
         leader = newLeader;
+        Replica of = replica;
+        if (newLeader != null && applyThread != null && of != null) {
+            applyThread.execute(() -> of.follows(newLeader, newTerm));
+        }
     }
 
     // The log

@@ -15,4 +15,7 @@ interface Replica {
 
     /** The member leads no more. What it has proposed and not applied may still be committed by another. */
     void leadsNoMore();
+
+    /** The member has heard of a new leader. */
+    void follows(RaftMember leader, long term);
 }

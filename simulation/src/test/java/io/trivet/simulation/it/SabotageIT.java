@@ -27,6 +27,7 @@ class SabotageIT {
                 "lost-events",
                 "old-leader-reads",
                 "reads-without-barrier",
+                "sent-twice",
                 "transaction-in-halves",
                 "unknown-as-not-applied",
                 "unrenewed-leases"
