@@ -11,6 +11,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.audit.RequestAudit;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.ClientConnections;

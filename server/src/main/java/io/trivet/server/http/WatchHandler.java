@@ -2,7 +2,7 @@ package io.trivet.server.http;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.connection.AnswerLimits;
+import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Parameters;

@@ -1,8 +1,8 @@
 package io.trivet.server.http;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.http.connection.AnswerLimits;
-import io.trivet.server.http.connection.MessageSender;
+import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.MessageSender;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;

@@ -1,7 +1,4 @@
-/**
- * What stands between a client's socket and Undertow: TLS, time limits, and events that Undertow need not hear of. Also the answers that last for as
- * long as their clients want.
- */
+/** What stands between a client's socket and Undertow: TLS, time limits, and events that Undertow need not hear of. */
 @NullMarked
 package io.trivet.server.http.connection;
 

@@ -4,7 +4,7 @@ import io.trivet.server.auth.Authenticator;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.connection.AnswerLimits;
+import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;

@@ -1,10 +1,10 @@
 package io.trivet.server.http.websocket;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.AnswerLimits;
-import io.trivet.server.http.connection.MessageSender;
+import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.MessageSender;
+import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.server.http.connection.Sender;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;

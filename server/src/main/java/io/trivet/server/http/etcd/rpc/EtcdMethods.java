@@ -7,7 +7,7 @@ import io.trivet.etcd.MemberListRequest;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.StatusRequest;
 import io.trivet.server.http.access.Rule;
-import io.trivet.server.http.connection.AnswerLimits;
+import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;

@@ -2,10 +2,10 @@ package io.trivet.server.http.etcd.rpc;
 
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.AnswerLimits;
+import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.MessageSender;
+import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.LastingAnswers;
-import io.trivet.server.http.connection.MessageSender;
-import io.trivet.server.http.connection.Sender;
 import io.trivet.server.http.websocket.WebSocketSender;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;

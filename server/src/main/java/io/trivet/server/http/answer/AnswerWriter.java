@@ -1,6 +1,5 @@
-package io.trivet.server.http;
+package io.trivet.server.http.answer;
 
-import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;

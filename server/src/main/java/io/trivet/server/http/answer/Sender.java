@@ -1,4 +1,4 @@
-package io.trivet.server.http.connection;
+package io.trivet.server.http.answer;
 
 import java.time.Duration;
 

@@ -1,9 +1,8 @@
-package io.trivet.server.http;
+package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;

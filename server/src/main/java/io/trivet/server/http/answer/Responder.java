@@ -1,7 +1,6 @@
-package io.trivet.server.http;
+package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.AnswerLimits;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.TransferMemory;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
 import org.xnio.channels.StreamSinkChannel;
 
 /** Sends answers, on any thread, once for each exchange. */
-final class Responder {
+public final class Responder {
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
 
     /** Smaller answers are not counted, as the limit of connections bounds them. */
@@ -44,14 +43,14 @@ final class Responder {
      * @param limits of answers that are in memory as a whole
      * @param partLimits of long answers, of which one part is in memory, and there is always more to send
      */
-    Responder(AnswerLimits limits, AnswerLimits partLimits, LastingAnswers lasting) {
+    public Responder(AnswerLimits limits, AnswerLimits partLimits, LastingAnswers lasting) {
         this.limits = limits;
         this.partLimits = partLimits;
         this.lasting = lasting;
     }
 
     /** Lets the answer to a request be held back until the node stops. */
-    void mayHold(HttpServerExchange exchange) {
+    public void mayHold(HttpServerExchange exchange) {
         lasting.attachTo(exchange);
     }
 
@@ -61,7 +60,7 @@ final class Responder {
      * @param write whether the request may have changed data
      * @param errors tells the client that there is no memory for the answer
      */
-    void send(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
+    public void send(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
         int bytes = bytesInMemory(response.body());
         if (bytes > SMALL_BYTES) {
             Runnable cutOff = () -> {

@@ -1,6 +1,7 @@
-package io.trivet.server.http.connection;
+package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.http.connection.TransferMemory;
 import java.time.Duration;
 
 /**

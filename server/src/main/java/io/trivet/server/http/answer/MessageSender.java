@@ -1,6 +1,9 @@
-package io.trivet.server.http.connection;
+package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.http.connection.ClientConnection;
+import io.trivet.server.http.connection.DepartureMonitor;
+import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.ByteArrayOutputStream;
