@@ -3,6 +3,7 @@ package io.trivet.server.http;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.MessageSender;
+import io.trivet.server.http.answer.Sender;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
@@ -12,7 +13,7 @@ import org.xnio.XnioExecutor;
 import org.xnio.XnioIoThread;
 
 /** Sends a watch to its client: the changes, and after a while without any how far the watch is. Runs on the connection's I/O thread. */
-final class WatchStream implements MessageSender.Source {
+final class WatchStream implements Sender.Source {
     /** How soon to ask again for memory that others have. */
     private static final Duration MEMORY_RETRY = Duration.ofMillis(50);
 

@@ -1,56 +1,27 @@
 package io.trivet.server.http.answer;
 
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSinkChannel;
 
-/**
- * Sends an answer message by message, as fast as its client reads and without a thread of its own. Of what the client has not read yet it holds
- * one message. Runs on the connection's I/O thread, except for {@link #start}, {@link #wake} and {@link #cutOffAfter}, which any thread may call.
- */
-public final class MessageSender implements Sender {
-    /** Shorter messages are sent together, up to so many bytes, and do not count as unread. */
-    public static final int SHORT_BYTES = 4096;
-
+/** Sends the messages of a source as the body of an answer. Short ones are sent together. */
+public final class MessageSender extends Sender {
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
     /** After so many bytes it is the turn of the thread's other connections. */
     private static final int TURN_BYTES = 64 << 10;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-
-    /** The messages of one answer. Called on the connection's I/O thread, and must not block. */
-    public interface Source {
-        /**
-         * The next message; null when there is none yet. Then the source calls {@link #wake} once there is one. The first message sends the headers
-         * too, even if it is empty.
-         */
-        byte @Nullable [] next();
-
-        /** Whether no message follows. */
-        boolean hasEnded();
-
-        /** The answer is over, ended by the client or by this node. Called once. */
-        void closed();
-    }
-
-    private final HttpServerExchange exchange;
-    private final AnswerLimits limits;
-    private final Source source;
-    private final AtomicBoolean isAwake = new AtomicBoolean();
 
     /** Null until the first message, as until then a failure can still have a status of HTTP. */
     private @Nullable StreamSinkChannel channel;
@@ -59,9 +30,6 @@ public final class MessageSender implements Sender {
 
     /** A long message that is to be sent next. */
     private byte @Nullable [] following;
-
-    /** The memory of a long message. */
-    private TransferMemory.@Nullable Share share;
 
     private boolean isShut;
     private boolean isClosed;
@@ -75,9 +43,7 @@ public final class MessageSender implements Sender {
     private XnioExecutor.@Nullable Key timer;
 
     public MessageSender(HttpServerExchange exchange, AnswerLimits limits, Source source) {
-        this.exchange = exchange;
-        this.limits = limits;
-        this.source = source;
+        super(exchange, limits, source);
     }
 
     @Override
@@ -92,30 +58,8 @@ public final class MessageSender implements Sender {
         });
     }
 
-    private void execute(Runnable task) {
-        Threads.execute(exchange.getIoThread(), task);
-    }
-
     @Override
-    public void wake() {
-        if (isAwake.compareAndSet(false, true)) {
-            execute(() -> {
-                isAwake.set(false);
-                send();
-            });
-        }
-    }
-
-    @Override
-    public boolean reserve(int bytes) {
-        if (bytes <= SHORT_BYTES) {
-            return true;
-        }
-        share = limits.unread().tryTake(bytes, () -> execute(this::cutOff));
-        return share != null;
-    }
-
-    private void send() {
+    protected void send() {
         if (isClosed) {
             return;
         } else if (exchange.isResponseComplete()) { // the client has left
@@ -150,7 +94,7 @@ public final class MessageSender implements Sender {
                 sent += written;
                 movedAt = limits.scheduler().nanoTime();
             }
-            giveBack();
+            dropMessage();
             if (following == null && source.hasEnded()) {
                 isShut = true;
                 channel().shutdownWrites();
@@ -179,7 +123,7 @@ public final class MessageSender implements Sender {
         byte[] next = following == null ? source.next() : following;
         following = null;
         if (next == null) {
-            giveBack();
+            dropMessage();
             return false;
         }
         channel();
@@ -188,7 +132,7 @@ public final class MessageSender implements Sender {
     }
 
     private boolean isShort(int bytes) {
-        return bytes < SHORT_BYTES && share == null && !source.hasEnded();
+        return bytes < SHORT_BYTES && !hasReserved() && !source.hasEnded();
     }
 
     /** Adds the short messages that come next. A long one would be copied, so it is sent after them. */
@@ -200,7 +144,7 @@ public final class MessageSender implements Sender {
         ByteArrayOutputStream all = new ByteArrayOutputStream(2 * SHORT_BYTES);
         all.writeBytes(first);
         while (another != null) {
-            if (share != null || another.length >= SHORT_BYTES) {
+            if (hasReserved() || another.length >= SHORT_BYTES) {
                 following = another;
                 break;
             }
@@ -210,11 +154,10 @@ public final class MessageSender implements Sender {
         return all.toByteArray();
     }
 
-    private void giveBack() {
+    private void dropMessage() {
         message = NOTHING;
-        if (share != null && following == null) {
-            share.giveBack();
-            share = null;
+        if (following == null) {
+            giveBack();
         }
     }
 
@@ -240,11 +183,6 @@ public final class MessageSender implements Sender {
     }
 
     @Override
-    public void cutOffAfter(Duration time) {
-        IoThreads.after(exchange.getIoThread(), time, this::cutOff);
-    }
-
-    @Override
     public void cutOff() {
         if (!isClosed) {
             close();
@@ -256,7 +194,7 @@ public final class MessageSender implements Sender {
         if (!isClosed) {
             isClosed = true;
             following = null;
-            giveBack();
+            dropMessage();
             if (timer != null) {
                 timer.remove();
             }

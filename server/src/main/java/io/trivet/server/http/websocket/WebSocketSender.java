@@ -1,12 +1,8 @@
 package io.trivet.server.http.websocket;
 
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.answer.MessageSender;
 import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.server.http.connection.TransferMemory;
-import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.websockets.core.WebSocketCallback;
 import io.undertow.websockets.core.WebSocketChannel;
@@ -14,7 +10,6 @@ import io.undertow.websockets.core.WebSockets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,26 +17,19 @@ import org.slf4j.LoggerFactory;
 import org.xnio.IoUtils;
 
 /**
- * Makes a request's connection a WebSocket, and sends each line of a source as one frame of text, without its line break. Of what the client
- * has not read yet it holds one message; the connection's write timeout ends a client that reads nothing. Runs on the connection's I/O thread.
+ * Makes a request's connection a WebSocket, and sends each line of a source as one frame of text, without its line break. The connection's write
+ * timeout ends a client that reads nothing.
  */
-public final class WebSocketSender implements Sender, WebSocketCallback<Void> {
+public final class WebSocketSender extends Sender implements WebSocketCallback<Void> {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketSender.class);
 
     /** How long a client may take to close its side once the WebSocket is closed. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-    private final HttpServerExchange exchange;
-    private final AnswerLimits limits;
-    private final MessageSender.Source source;
     private final WebSocketReceiver receiver;
-    private final AtomicBoolean isAwake = new AtomicBoolean();
 
     /** Null until the handshake is over. */
     private @Nullable WebSocketChannel channel;
-
-    /** The memory of a long message. */
-    private TransferMemory.@Nullable Share share;
 
     private boolean isSending;
     private boolean isClosed;
@@ -54,12 +42,10 @@ public final class WebSocketSender implements Sender, WebSocketCallback<Void> {
     public WebSocketSender(
             HttpServerExchange exchange,
             AnswerLimits limits,
-            MessageSender.Source source,
+            Source source,
             int maxBytes,
             Consumer<ByteBuffer> received) {
-        this.exchange = exchange;
-        this.limits = limits;
-        this.source = source;
+        super(exchange, limits, source);
         this.receiver = new WebSocketReceiver(maxBytes, received, () -> cutOffAfter(FAREWELL));
     }
 
@@ -74,31 +60,9 @@ public final class WebSocketSender implements Sender, WebSocketCallback<Void> {
         }));
     }
 
-    private void execute(Runnable task) {
-        Threads.execute(exchange.getIoThread(), task);
-    }
-
-    @Override
-    public void wake() {
-        if (isAwake.compareAndSet(false, true)) {
-            execute(() -> {
-                isAwake.set(false);
-                send();
-            });
-        }
-    }
-
-    @Override
-    public boolean reserve(int bytes) {
-        if (bytes <= MessageSender.SHORT_BYTES) {
-            return true;
-        }
-        share = limits.unread().tryTake(bytes, () -> execute(this::cutOff));
-        return share != null;
-    }
-
     /** Sends one message. Before the next one it is the turn of the thread's other connections. */
-    private void send() {
+    @Override
+    protected void send() {
         if (channel == null || channel.isCloseFrameSent() || isSending || isClosed) {
             return;
         }
@@ -128,18 +92,6 @@ public final class WebSocketSender implements Sender, WebSocketCallback<Void> {
     public void onError(WebSocketChannel to, @Nullable Void ignored, Throwable failure) {
         LOG.debug("a WebSocket was cut off", failure);
         cutOff();
-    }
-
-    private void giveBack() {
-        if (share != null) {
-            share.giveBack();
-            share = null;
-        }
-    }
-
-    @Override
-    public void cutOffAfter(Duration time) {
-        IoThreads.after(exchange.getIoThread(), time, this::cutOff);
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.xnio.channels.StreamSourceChannel;
  * hold up the connection's other calls. Runs on the connection's I/O thread, except for {@link #wake}, {@link #execute} and {@link #end}, which any
  * thread may call.
  */
-public final class MessageStream<Q extends Message> implements MessageSender.Source {
+public final class MessageStream<Q extends Message> implements Sender.Source {
     private static final Logger LOG = LoggerFactory.getLogger(MessageStream.class);
 
     private static final int READ_BYTES = 16 << 10;
