@@ -5,6 +5,7 @@ import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,135 +14,204 @@ import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSinkChannel;
 
 /**
- * Writes one answer as fast as its client takes it. Over HTTP/2 a client can leave one stream unread while it goes on with others, so each
- * answer has a limit of time of its own. Its end does not wait for that of the request's body. Runs on the thread that sends the answer, and
- * then on the connection's I/O thread.
+ * Writes one answer as fast as its client takes it, and cuts off a client that takes nothing for {@link AnswerLimits#patience}. Over HTTP/2 a
+ * client can leave one stream unread while it goes on with others, so each answer has a limit of time of its own. Its end does not wait for that
+ * of the request's body. Runs on the thread that sends the answer, and then on the connection's I/O thread. Does not block.
  */
 final class AnswerWriter {
+    static final long ANY_RATE = 0;
+
+    /**
+     * In bytes a second. While a long answer or a backup waits for its client, that has to read at least at this rate, or it could keep old data
+     * on the disk for ever.
+     */
+    static final long MIN_RATE = 64 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(AnswerWriter.class);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final Listener NO_LISTENER = () -> {};
+
+    /** Makes the parts of an answer. */
+    interface Listener {
+        /**
+         * The client has taken what was written, and can take more. The listener writes more, or calls {@link AnswerWriter#pause}. Over HTTP/2
+         * this is also called during a pause, when the client resets the stream.
+         */
+        void taken();
+
+        /** The writer has ended the answer, or has cut it off. Called once at most. */
+        default void ended() {}
+    }
 
     private final HttpServerExchange exchange;
     private final AnswerLimits limits;
-    private final long minBytesPerSecond;
+    private final long minRate;
+    private final Listener listener;
     private final StreamSinkChannel channel;
-    private ByteBuffer bytes = NOTHING;
-    private Runnable whenTaken = () -> {};
+    private ByteBuffer part = NOTHING;
+    private boolean isLastPart;
     private boolean isShut;
-    private boolean hasMoved;
-    private long taken;
+    private boolean isClosed;
+    private @Nullable Exception failure;
+    private long takenBytes;
     private long waitedNanos;
     private long waitsSince;
+
+    /** Set while the writer waits for the client. */
     private XnioExecutor.@Nullable Key timer;
 
-    /** @param minBytesPerSecond how fast the client has to read after {@link AnswerLimits#patience}; 0 for any speed */
-    AnswerWriter(HttpServerExchange exchange, AnswerLimits limits, long minBytesPerSecond) {
+    /** @param minRate how many bytes a second the client has to read after {@link AnswerLimits#patience} */
+    AnswerWriter(HttpServerExchange exchange, AnswerLimits limits, long minRate, Listener listener) {
         this.exchange = exchange;
         this.limits = limits;
-        this.minBytesPerSecond = minBytesPerSecond;
+        this.minRate = minRate;
+        this.listener = listener;
         this.channel = exchange.getResponseChannel();
-        channel.getWriteSetter().set(writable -> write());
+        channel.getWriteSetter()
+                .set(
+                        writable -> { // over HTTP/2 in place of the watch for a departure
+                            if (writeRest()) {
+                                listener.taken();
+                            }
+                        });
     }
 
     /** Sends an answer that is whole. */
     static void send(HttpServerExchange exchange, ByteBuffer body, AnswerLimits limits) {
-        AnswerWriter answer = new AnswerWriter(exchange, limits, 0);
-        answer.write(body, answer::end);
+        AnswerWriter writer = new AnswerWriter(exchange, limits, ANY_RATE, NO_LISTENER);
+        writer.part = body;
+        writer.end();
     }
 
-    /** Writes a part of the answer. */
-    void write(ByteBuffer part, Runnable whenItIsTaken) {
-        if (isSlow()) {
-            cutOff();
-            return;
-        }
-        bytes = part;
-        whenTaken = whenItIsTaken;
-        write();
+    /**
+     * Writes a part of the answer, without a copy. The client must have taken the one before.
+     *
+     * @return whether the client has taken it at once; if not, the listener hears when it has
+     */
+    boolean write(ByteBuffer next) {
+        part = next;
+        return writeRest();
     }
 
     /** Ends the answer behind what was written. */
     void end() {
-        isShut = true;
-        try {
-            channel.shutdownWrites();
-        } catch (IOException e) {
-            leave(e);
-            return;
-        }
-        write();
+        isLastPart = true;
+        writeRest();
     }
 
-    private void write() {
+    /** Writes what the client has not taken yet. Returns whether the next part may follow. */
+    boolean writeRest() {
+        if (isClosed) {
+            return false;
+        }
         try {
-            while (bytes.hasRemaining()) {
-                int count = channel.write(bytes);
+            while (part.hasRemaining()) {
+                int count = channel.write(part);
                 if (count == 0) {
                     awaitClient();
-                    return;
+                    return false;
                 }
-                taken += count;
-                hasMoved = true;
+                takenBytes += count;
+                stopTimer();
             }
-            if (isShut && !channel.flush()) {
+            part = NOTHING;
+            if (!isLastPart) {
+                return true;
+            } else if (!isShut) {
+                isShut = true;
+                channel.shutdownWrites();
+            }
+            if (!channel.flush()) {
                 awaitClient();
-                return;
+                return false;
+            }
+        } catch (IOException | RuntimeException e) {
+            fail(e);
+            return false;
+        }
+        close();
+        listener.ended();
+        exchange.endExchange();
+        return false;
+    }
+
+    /**
+     * Sends what was written, and then pauses. It flushes twice: Undertow says that all is sent when the client's window had room for a part,
+     * and would keep the rest until more is written.
+     */
+    void flush() {
+        try {
+            boolean isSent = channel.flush();
+            if (isSent && channel.flush()) {
+                pause();
+            } else {
+                awaitClient();
             }
         } catch (IOException e) {
-            leave(e);
-            return;
+            fail(e);
         }
-        stop();
-        if (isShut) {
-            exchange.endExchange();
-            return;
-        }
-        Runnable next = whenTaken;
-        whenTaken = () -> {};
-        next.run();
     }
 
-    private void leave(IOException e) {
-        LOG.debug("a client has left its answer", e);
-        cutOff();
-    }
-
-    private void awaitClient() {
-        if (timer == null) {
-            hasMoved = false;
+    /** Goes on once the client can take more, and the thread's other connections have had their turn. */
+    void awaitClient() {
+        long allowedNanos = minRate == ANY_RATE
+                ? Long.MAX_VALUE
+                : limits.patience().toNanos() + TimeUnit.SECONDS.toNanos(takenBytes) / minRate;
+        if (waitedNanos > allowedNanos) {
+            fail(new IOException("the client took only " + takenBytes + " bytes in "
+                    + Duration.ofNanos(waitedNanos).toSeconds() + " s"));
+            return;
+        } else if (timer == null) {
             waitsSince = limits.scheduler().nanoTime();
-            timer = IoThreads.after(exchange.getIoThread(), limits.patience(), this::check);
+            timer = IoThreads.after(exchange.getIoThread(), limits.patience(), this::timeOut);
         }
         channel.resumeWrites();
     }
 
-    private void check() {
-        timer = null;
-        waitedNanos += limits.scheduler().nanoTime() - waitsSince;
-        if (hasMoved && !isSlow()) {
-            awaitClient();
-        } else {
-            cutOff();
-        }
+    private void timeOut() {
+        fail(new IOException("the client took nothing for " + limits.patience().toMillis() + " ms"));
     }
 
-    private boolean isSlow() {
-        return minBytesPerSecond > 0
-                && waitedNanos > limits.patience().toNanos() + TimeUnit.SECONDS.toNanos(taken) / minBytesPerSecond;
-    }
-
-    /** Ends the answer so that the client notices that it is not whole. */
-    void cutOff() {
-        stop();
-        ClientConnection.cutOff(exchange, channel);
-    }
-
-    private void stop() {
+    /** There is nothing to write for now, so the writer does not wait for the client. */
+    void pause() {
         channel.suspendWrites();
+        stopTimer();
+    }
+
+    private void stopTimer() {
         if (timer != null) {
             timer.remove();
             timer = null;
             waitedNanos += limits.scheduler().nanoTime() - waitsSince;
+        }
+    }
+
+    private void fail(Exception e) {
+        LOG.debug("an answer was cut off", e);
+        failure = e;
+        cutOff();
+    }
+
+    /** Why the writer has cut the answer off by itself; null if it has not. */
+    @Nullable Exception failure() {
+        return failure;
+    }
+
+    /** Ends the answer so that the client notices that it is not whole. Not once it is over: the connection may serve the next request by now. */
+    void cutOff() {
+        if (!isClosed) {
+            close();
+            listener.ended();
+            ClientConnection.cutOff(exchange, channel);
+        }
+    }
+
+    /** The answer is over: nothing more is written. */
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
+            part = NOTHING;
+            pause();
         }
     }
 }

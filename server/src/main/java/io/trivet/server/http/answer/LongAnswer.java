@@ -21,11 +21,8 @@ import org.xnio.XnioIoThread;
  * moment: its part is forgotten, and made again once the client reads on. Parts are made by an executor, everything else runs on the
  * connection's I/O thread.
  */
-final class LongAnswer {
+final class LongAnswer implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LongAnswer.class);
-
-    /** While an answer waits for its client, that has to read at least at this rate, or it could keep old data on the disk for ever. */
-    private static final long MIN_BYTES_PER_SECOND = 64 << 10;
 
     /** What a part may need until its length is known: it ends with a whole record. */
     private static final long MOST_BYTES = Body.Parts.BYTES + (2 << 20);
@@ -58,7 +55,7 @@ final class LongAnswer {
         this.thread = exchange.getIoThread();
         this.body = body;
         this.memory = limits.unread();
-        this.writer = new AnswerWriter(exchange, limits, MIN_BYTES_PER_SECOND);
+        this.writer = new AnswerWriter(exchange, limits, AnswerWriter.MIN_RATE, this);
     }
 
     /** Begins to send an answer. Any thread. */
@@ -80,7 +77,14 @@ final class LongAnswer {
         next();
     }
 
-    /** The client has taken what there was. */
+    @Override
+    public void taken() {
+        writer.pause();
+        if (!isMaking) {
+            next();
+        }
+    }
+
     private void next() {
         giveBack();
         if (isClosed) {
@@ -94,7 +98,7 @@ final class LongAnswer {
 
     /** Runs on the executor, so that the most that a part may need is taken for few of them at a time, and for a moment. */
     private void make() {
-        TransferMemory.Share taken = memory.tryTake(MOST_BYTES, () -> Threads.execute(thread, this::cutOff));
+        TransferMemory.Share taken = memory.tryTake(MOST_BYTES, () -> Threads.execute(thread, writer::cutOff));
         if (taken == null) {
             Threads.execute(thread, () -> IoThreads.after(thread, MEMORY_RETRY, this::next));
             return;
@@ -133,8 +137,9 @@ final class LongAnswer {
             part.position(forgotten.taken());
             forgotten = null;
         }
-        writer.write(part, this::next);
-        if (part.hasRemaining()) {
+        if (writer.write(part)) {
+            taken();
+        } else {
             watch(part, part.remaining());
         }
     }
@@ -160,18 +165,12 @@ final class LongAnswer {
         } else {
             LOG.error("the answer to {} was cut off: {}", exchange.getRequestPath(), failure.getMessage(), failure);
         }
-        cutOff();
-    }
-
-    /** The connection may serve the next request by now. */
-    private void cutOff() {
-        if (!isClosed) {
-            writer.cutOff();
-        }
+        writer.cutOff();
     }
 
     private void close() {
         isClosed = true;
+        writer.close();
         giveBack();
         if (!isMaking) {
             closeParts();

@@ -2,45 +2,27 @@ package io.trivet.server.http.answer;
 
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
-import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.xnio.XnioExecutor;
-import org.xnio.channels.StreamSinkChannel;
 
 /** Sends the messages of a source as the body of an answer. Short ones are sent together. */
-public final class MessageSender extends Sender {
+public final class MessageSender extends Sender implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
     /** After so many bytes it is the turn of the thread's other connections. */
     private static final int TURN_BYTES = 64 << 10;
 
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-
     /** Null until the first message, as until then a failure can still have a status of HTTP. */
-    private @Nullable StreamSinkChannel channel;
-
-    private ByteBuffer message = NOTHING;
+    private @Nullable AnswerWriter writer;
 
     /** A long message that is to be sent next. */
     private byte @Nullable [] following;
 
-    private boolean isShut;
     private boolean isClosed;
-
-    /** Whether there is something that the client does not take. */
-    private boolean isHeldUp;
-
-    /** When the client last took something, or had taken everything. */
-    private long movedAt;
-
-    private XnioExecutor.@Nullable Key timer;
 
     public MessageSender(HttpServerExchange exchange, AnswerLimits limits, Source source) {
         super(exchange, limits, source);
@@ -49,7 +31,7 @@ public final class MessageSender extends Sender {
     @Override
     public void start() {
         exchange.addExchangeCompleteListener((done, next) -> {
-            execute(this::close);
+            execute(this::ended);
             next.proceed();
         });
         execute(() -> {
@@ -59,76 +41,63 @@ public final class MessageSender extends Sender {
     }
 
     @Override
+    public void taken() {
+        send();
+    }
+
+    @Override
     protected void send() {
-        if (isClosed) {
+        if (isClosed || exchange.isResponseComplete()) { // the client may have left
+            ended();
             return;
-        } else if (exchange.isResponseComplete()) { // the client has left
-            close();
-            return;
-        }
-        if (!isHeldUp) {
-            movedAt = limits.scheduler().nanoTime();
         }
         try {
-            isHeldUp = !sendMessages();
-            if (isHeldUp) {
-                awaitClient();
-            } else if (channel != null) {
-                channel.suspendWrites();
+            if (writer == null || writer.writeRest()) {
+                sendMessages();
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.debug("an answer was cut off", e);
             cutOff();
         }
     }
 
-    /** Sends what there is; returns false when it has to go on once the client takes more. */
-    private boolean sendMessages() throws IOException {
+    /** Sends until the source has no message, or the client takes no more. */
+    private void sendMessages() {
         int sent = 0;
-        while (!isShut) {
-            while (message.hasRemaining()) {
-                int written = channel().write(message);
-                if (written == 0) {
-                    return false;
-                }
-                sent += written;
-                movedAt = limits.scheduler().nanoTime();
+        while (true) {
+            if (following == null) { // otherwise the memory is for that one
+                giveBack();
             }
-            dropMessage();
             if (following == null && source.hasEnded()) {
-                isShut = true;
-                channel().shutdownWrites();
+                writer().end();
+                return;
             } else if (sent >= TURN_BYTES) {
-                return false;
-            } else if (!takeNext()) {
-                return channel == null || ClientConnection.flush(channel);
+                writer().awaitClient();
+                return;
+            }
+            byte[] next = following == null ? source.next() : following;
+            following = null;
+            if (next == null) {
+                giveBack();
+                if (writer != null) {
+                    writer.flush();
+                }
+                return;
+            }
+            AnswerWriter begun = writer(); // before the source is asked again: from here on the status is fixed
+            byte[] message = isShort(next.length) ? together(next) : next;
+            sent += message.length;
+            if (!begun.write(ByteBuffer.wrap(message))) {
+                return;
             }
         }
-        if (channel().flush()) {
-            close();
-            exchange.endExchange();
-        }
-        return isClosed;
     }
 
-    private StreamSinkChannel channel() {
-        if (channel == null) {
-            channel = exchange.getResponseChannel();
-            channel.getWriteSetter().set(writable -> send()); // over HTTP/2 in place of the watch for a departure
+    private AnswerWriter writer() {
+        if (writer == null) {
+            writer = new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this);
         }
-        return channel;
-    }
-
-    private boolean takeNext() {
-        byte[] next = following == null ? source.next() : following;
-        following = null;
-        if (next == null) {
-            dropMessage();
-            return false;
-        }
-        channel();
-        message = ByteBuffer.wrap(isShort(next.length) ? together(next) : next);
-        return true;
+        return writer;
     }
 
     private boolean isShort(int bytes) {
@@ -154,49 +123,24 @@ public final class MessageSender extends Sender {
         return all.toByteArray();
     }
 
-    private void dropMessage() {
-        message = NOTHING;
-        if (following == null) {
-            giveBack();
-        }
-    }
-
-    /** Over HTTP/2 a client may read others of its streams, so each answer has a limit of time. */
-    private void awaitClient() {
-        channel().resumeWrites();
-        if (timer == null) {
-            timer = IoThreads.after(exchange.getIoThread(), patienceLeft(), this::checkClient);
-        }
-    }
-
-    private Duration patienceLeft() {
-        return limits.patience().minusNanos(limits.scheduler().nanoTime() - movedAt);
-    }
-
-    private void checkClient() {
-        timer = null;
-        if (isHeldUp && patienceLeft().toMillis() <= 0) {
-            cutOff();
-        } else if (isHeldUp) {
-            awaitClient();
+    @Override
+    public void cutOff() {
+        if (writer != null) {
+            writer.cutOff();
+        } else if (!isClosed) {
+            ended();
+            ClientConnection.cutOff(exchange, null);
         }
     }
 
     @Override
-    public void cutOff() {
-        if (!isClosed) {
-            close();
-            ClientConnection.cutOff(exchange, channel);
-        }
-    }
-
-    private void close() {
+    public void ended() {
         if (!isClosed) {
             isClosed = true;
             following = null;
-            dropMessage();
-            if (timer != null) {
-                timer.remove();
+            giveBack();
+            if (writer != null) {
+                writer.close();
             }
             source.closed();
         }

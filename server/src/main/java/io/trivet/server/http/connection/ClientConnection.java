@@ -205,15 +205,6 @@ public final class ClientConnection {
     }
 
     /**
-     * Sends what was written; returns false when a part has to wait. Undertow says that all is sent when the client's window had room for a part, and
-     * would keep the rest until more is written.
-     */
-    public static boolean flush(StreamSinkChannel channel) throws IOException {
-        boolean isSent = channel.flush();
-        return isSent && channel.flush();
-    }
-
-    /**
      * Must be called before a request is answered that asks for HTTP/2, with which the client then goes on if the answer agrees.
      *
      * @return what the client sends, which tells when it has done so; null if the request has come over HTTP/2
