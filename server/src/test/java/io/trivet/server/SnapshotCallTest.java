@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import java.io.IOException;
@@ -105,6 +107,29 @@ class SnapshotCallTest {
             }
             await("the checkpoint is deleted", () -> !Files.exists(backup));
             awaitBackup(node);
+        }
+    }
+
+    @Test
+    void when_tokenIsDeleted_then_itsBackupIsCutOff() throws Exception {
+        String root = "r".repeat(40);
+        String[] asRoot = {"Authorization", "Bearer " + root};
+        try (TestNode node = new TestNode(folder)) {
+            node.awaitReady();
+            fill(node, LARGE_VALUES);
+            node.restartWith("auth.root_token=" + root);
+            JsonNode token = new ObjectMapper()
+                    .readTree(node.send("POST", "/v1/auth/tokens", "{\"allow\":[{\"access\":\"operate\"}]}", asRoot)
+                            .body());
+            try (RawHttp client = new RawHttp(node.port())) {
+                client.send(GET.replace(
+                        "Host", "Authorization: Bearer " + token.get("token").textValue() + "\r\nHost"));
+                assertEquals(200, client.status());
+                String path = "/v1/auth/tokens/" + token.get("id").textValue();
+                assertEquals(204, node.send("DELETE", path, null, asRoot).statusCode());
+                assertThrows(IOException.class, () -> client.skipFully(LARGE_VALUES * 1_048_576L));
+            }
+            await("the checkpoint is deleted", () -> !Files.exists(backup));
         }
     }
 

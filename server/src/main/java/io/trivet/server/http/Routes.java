@@ -113,7 +113,7 @@ final class Routes {
         TransactionHandler transaction = new TransactionHandler(keys, writes);
         WatchHandler watch = new WatchHandler(services, config.http().idleTimeout());
         ClusterHandler node = new ClusterHandler(services.cluster());
-        SnapshotHandler snapshot = new SnapshotHandler(services.backups());
+        SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
         LogLevelHandler logLevel = new LogLevelHandler(services.scheduler(), config.nodeId());
         CompletableFuture<Response> description =
                 CompletableFuture.completedFuture(Response.ofResource(DESCRIPTION, Json.MEDIA_TYPE));

@@ -1,27 +1,35 @@
 package io.trivet.server.http;
 
+import io.trivet.server.auth.Authorization;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.BackupAnswer;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.Backup;
 import io.trivet.server.service.BackupService;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/snapshot}: the whole store as one file. */
 final class SnapshotHandler {
     private final BackupService backups;
+    private final AnswerLimits limits;
 
-    SnapshotHandler(BackupService backups) {
-        this.backups = backups;
+    /** @param idleTimeout how long a client may take nothing */
+    SnapshotHandler(Services services, Duration idleTimeout) {
+        this.backups = services.backups();
+        this.limits = new AnswerLimits(services.scheduler(), 0, idleTimeout); // a backup's one buffer is not counted
     }
 
     CompletableFuture<Response> get(Request request) {
-        return backups.begin(request.timeout()).thenApply(SnapshotHandler::response);
+        return backups.begin(request.timeout()).thenApply(backup -> response(backup, request.authorization()));
     }
 
-    private static Response response(Backup backup) {
+    private Response response(Backup backup, Authorization authorization) {
         CheckpointManifest manifest = backup.manifest();
         String name = manifest.clusterId() + "-" + manifest.revision() + ".trivet";
         Map<String, String> headers = Map.of(
@@ -29,11 +37,7 @@ final class SnapshotHandler {
                 String.valueOf(manifest.revision()),
                 "Content-Disposition",
                 "attachment; filename=\"" + name + "\"");
-        Body body = new Body.Streamed(backup.length(), backup.thread(), out -> {
-            try (backup) {
-                backup.writeTo(out);
-            }
-        });
+        Body body = new Body.Pushed(exchange -> BackupAnswer.send(exchange, backup, authorization, limits));
         return new Response(200, headers, "application/octet-stream", body);
     }
 }

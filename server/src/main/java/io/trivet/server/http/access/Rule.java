@@ -65,18 +65,13 @@ public enum Rule {
             throw new CompletionException(Threads.unwrap(Objects.requireNonNull(failure)));
         } else if (this == IN_HANDLER && !authorization.wasAsked()) {
             throw new IllegalStateException("an answer was made without asking whether the caller may have it");
-        } else if (this == OPEN || write || response.body() instanceof Body.Pushed) { // a watch sees to it itself
+        } else if (this == OPEN || write || response.body() instanceof Body.Pushed) { // its sender sees to it
             return response;
         } else if (response.body() instanceof Body.InParts parts) {
             return response.with(AuthorizedParts.of(parts, authorization));
         } else if (this != OPERATE) { // which has done something, and asked the cluster before
             authorization.requireCurrent();
         }
-        return response.body() instanceof Body.Streamed streamed
-                ? response.with(new Body.Streamed(
-                        streamed.length(),
-                        streamed.executor(),
-                        out -> streamed.source().writeTo(new AuthorizedStream(out, authorization))))
-                : response;
+        return response;
     }
 }

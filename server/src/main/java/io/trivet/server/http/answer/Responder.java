@@ -8,7 +8,6 @@ import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.ResponseStream;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpAttachments;
@@ -17,19 +16,12 @@ import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.xnio.channels.StreamSinkChannel;
 
 /** Sends answers, on any thread, once for each exchange. */
 public final class Responder {
-    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
-
     /** Smaller answers are not counted, as the limit of connections bounds them. */
     private static final int SMALL_BYTES = 4096;
 
@@ -127,8 +119,6 @@ public final class Responder {
             LongAnswer.send(exchange, parts, partLimits);
         } else if (body instanceof Body.Whole whole) {
             exchange.getResponseSender().send(ByteBuffer.wrap(whole.bytes()));
-        } else if (body instanceof Body.Streamed streamed) {
-            start(exchange, streamed);
         } else if (body instanceof Body.Pushed pushed) {
             lasting.attachTo(exchange);
             pushed.sender().accept(exchange);
@@ -144,28 +134,5 @@ public final class Responder {
         HeaderMap trailers = new HeaderMap();
         headers.forEach((name, value) -> trailers.put(new HttpString(name), value));
         exchange.putAttachment(HttpAttachments.RESPONSE_TRAILERS, trailers);
-    }
-
-    private void start(HttpServerExchange exchange, Body.Streamed body) {
-        StreamSinkChannel channel = exchange.getResponseChannel();
-        try {
-            body.executor().execute(() -> stream(exchange, channel, body.source()));
-        } catch (RejectedExecutionException e) {
-            ClientConnection.cutOff(exchange, channel);
-        }
-    }
-
-    private void stream(HttpServerExchange exchange, StreamSinkChannel channel, Body.Source source) {
-        try (ResponseStream out = new ResponseStream(limits.scheduler(), channel, limits.patience())) {
-            source.writeTo(out);
-            out.finish();
-            exchange.endExchange();
-        } catch (IOException e) {
-            LOG.info("the answer to {} ended early: {}", exchange.getRequestPath(), e.getMessage());
-            ClientConnection.cutOff(exchange, channel);
-        } catch (RuntimeException | Error e) {
-            LOG.error("the answer to {} was cut off: {}", exchange.getRequestPath(), e.getMessage(), e);
-            ClientConnection.cutOff(exchange, channel);
-        }
     }
 }

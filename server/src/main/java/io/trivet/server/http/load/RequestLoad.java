@@ -61,7 +61,7 @@ public final class RequestLoad {
     /** The request is about to be answered. */
     public void answering(HttpServerExchange exchange, Response response) {
         endPhase(exchange, Wait.STORE);
-        if (response.body() instanceof Body.Pushed || response.body() instanceof Body.Streamed) {
+        if (response.body() instanceof Body.Pushed) {
             Request.expectToLast(exchange);
         }
     }

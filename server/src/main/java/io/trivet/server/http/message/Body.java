@@ -1,8 +1,6 @@
 package io.trivet.server.http.message;
 
 import io.undertow.server.HttpServerExchange;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -34,15 +32,6 @@ public sealed interface Body {
             return UNKNOWN; // Undertow sends no trailers behind a body of known length
         }
     }
-
-    /**
-     * A body that is created while it is sent.
-     *
-     * @param length the size in bytes, or {@link #UNKNOWN}
-     * @param executor runs the source, which blocks
-     * @param source writes the content; called once, unless the executor rejects it
-     */
-    record Streamed(long length, Executor executor, Source source) implements Body {}
 
     /**
      * A body that is made part by part, each once the client has taken the one before. It needs no thread while it waits for the client.
@@ -84,7 +73,7 @@ public sealed interface Body {
     }
 
     /**
-     * A body that is sent as it comes about, without a thread.
+     * A body that is sent as it comes about: a stream, or a backup. Its sender ends it when the client's token ends.
      *
      * @param sender starts to send it, and must not block; ends the exchange at last
      */
@@ -93,17 +82,5 @@ public sealed interface Body {
         public long length() {
             return UNKNOWN;
         }
-    }
-
-    /** Writes the content of an answer. */
-    @FunctionalInterface
-    interface Source {
-        /**
-         * Writes the whole content; need not close the stream.
-         *
-         * @throws IOException when the stream failed, because the client disconnected or does not read any more. Any
-         *     other failure cuts the answer off, which the client notices
-         */
-        void writeTo(OutputStream out) throws IOException;
     }
 }

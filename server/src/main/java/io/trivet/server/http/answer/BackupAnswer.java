@@ -1,0 +1,113 @@
+package io.trivet.server.http.answer;
+
+import io.trivet.server.auth.Authorization;
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.service.Backup;
+import io.undertow.server.HttpServerExchange;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a backup. The backup's thread writes the file to this stream, which hands each buffer to the connection's I/O thread and blocks until the
+ * client has taken it. The answer is cut off when the token ends that it was asked for with.
+ */
+public final class BackupAnswer extends OutputStream implements AnswerWriter.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupAnswer.class);
+
+    private final HttpServerExchange exchange;
+    private final Authorization authorization;
+    private final AnswerWriter writer;
+
+    /** The backup's thread waits for it. Used on the I/O thread. */
+    private CountDownLatch pending = new CountDownLatch(0);
+
+    private BackupAnswer(HttpServerExchange exchange, Authorization authorization, AnswerLimits limits) {
+        this.exchange = exchange;
+        this.authorization = authorization;
+        this.writer = new AnswerWriter(exchange, limits, AnswerWriter.MIN_RATE, this);
+    }
+
+    /** Begins to send a backup, and closes that at last. Any thread. */
+    public static void send(
+            HttpServerExchange exchange, Backup backup, Authorization authorization, AnswerLimits limits) {
+        exchange.setResponseContentLength(backup.length());
+        BackupAnswer answer = new BackupAnswer(exchange, authorization, limits);
+        try {
+            backup.thread().execute(() -> answer.copy(backup));
+        } catch (RejectedExecutionException e) { // the node stops
+            answer.cutOff();
+        }
+    }
+
+    private void copy(Backup backup) {
+        try {
+            try (backup) {
+                backup.writeTo(this);
+            }
+            await(writer::end);
+        } catch (IOException e) {
+            LOG.info("the answer to {} ended early: {}", exchange.getRequestPath(), e.getMessage());
+            cutOff();
+        } catch (RuntimeException | Error e) {
+            LOG.error("the answer to {} was cut off: {}", exchange.getRequestPath(), e.getMessage(), e);
+            cutOff();
+        }
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+        write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (!authorization.isCurrent()) {
+            throw new IOException("the token has ended, or was revoked or changed");
+        }
+        await(() -> {
+            if (writer.write(ByteBuffer.wrap(bytes, offset, length))) {
+                taken();
+            }
+        });
+    }
+
+    /** Runs a step of the writer on the I/O thread, and blocks until the client has taken what it wrote. */
+    private void await(Runnable step) throws IOException {
+        CountDownLatch done = new CountDownLatch(1);
+        Threads.execute(exchange.getIoThread(), () -> {
+            pending = done;
+            step.run();
+        });
+        try {
+            done.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node stops");
+        }
+        Exception failure = writer.failure();
+        if (failure != null) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+    }
+
+    @Override
+    public void taken() {
+        writer.pause();
+        pending.countDown();
+    }
+
+    @Override
+    public void ended() {
+        pending.countDown();
+    }
+
+    private void cutOff() {
+        Threads.execute(exchange.getIoThread(), writer::cutOff);
+    }
+}
