@@ -372,6 +372,9 @@ final class Dispatcher implements HttpHandler {
     /**
      * Undertow may still be in the middle of the call that delivered the request. The endpoint starts once that has
      * returned.
+     *
+     * <p>After a refusal because of the token, the endpoint is called a second time if {@link #reconsider} allows the request. So an endpoint that
+     * fails with such a refusal must have changed nothing, and must have sent nothing.
      */
     private void handle(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
         exchange.dispatch(

@@ -10,7 +10,13 @@ import org.xnio.XnioIoThread;
 import org.xnio.conduits.AbstractStreamSinkConduit;
 import org.xnio.conduits.StreamSinkConduit;
 
-/** An answer of which nothing is sent for some time, or until the node stops. It takes no thread. */
+/**
+ * An answer of which nothing is sent for some time, or until the node stops. It takes no thread.
+ *
+ * <p>etcd's gateway holds back the answer that there is no leader, or that the node starts. Patroni asks another node only when it gets no answer
+ * within three seconds. If a node that is cut off from the others answered sooner, Patroni would ask it again and again, and make PostgreSQL
+ * read-only after ten.
+ */
 public final class HeldAnswer extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private final XnioIoThread thread;
     private boolean isHeld = true;

@@ -142,7 +142,8 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     /**
      * Undertow resets what was cut off as if it were cancelled. Clients of gRPC take that for their own wish: etcd's would end all its watches
-     * for good.
+     * for good. Only the error code may change, and only in a reset of which no byte is written yet. That needs the whole reset in the first of
+     * its frame's {@link #BUFFERS_PER_FRAME} buffers: the others hold payload, which may look like a reset and must stay as it is.
      */
     private void correctResets(ByteBuffer[] from, int offset, int length) {
         for (int i = offset; i < offset + length; i += BUFFERS_PER_FRAME) {
