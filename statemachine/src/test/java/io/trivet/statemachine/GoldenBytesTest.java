@@ -240,7 +240,7 @@ class GoldenBytesTest {
                 record.formatted("0c", time + "00000000000003e9" + id),
                 new KeyRecord(9, 7, 2, 0, 0, new ExpiryTime(1_000, 1_001), 7, null, "", VALUE));
 
-        ClusterTime gone = new ClusterTime(5, 2, List.of(new ClusterTime.Gap(3, 4)), 0);
+        ClusterTime gone = new ClusterTime(5, 2, List.of(new ClusterTime.LeaderlessTime(3, 4)), 0);
         String bytes =
                 "01" + "0000000000000005" + "0000000000000002" + "00000001" + "0000000000000003" + "0000000000000004";
         assertEquals(bytes, Rows.hex(gone.encode()));

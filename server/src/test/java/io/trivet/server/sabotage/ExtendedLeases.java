@@ -1,7 +1,7 @@
 package io.trivet.server.sabotage;
 
 import io.trivet.statemachine.storage.ClusterTime;
-import io.trivet.statemachine.storage.ClusterTime.Gap;
+import io.trivet.statemachine.storage.ClusterTime.LeaderlessTime;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
@@ -29,7 +29,7 @@ public final class ExtendedLeases {
         if (term == ((ClusterTime) before).term()) {
             return time;
         }
-        Gap gap = new Gap(time.millis(), time.millis() + EXTENSION_MILLIS);
-        return new ClusterTime(time.millis(), term, List.of(gap), time.leaderSince());
+        LeaderlessTime leaderless = new LeaderlessTime(time.millis(), time.millis() + EXTENSION_MILLIS);
+        return new ClusterTime(time.millis(), term, List.of(leaderless), time.leaderSince());
     }
 }

@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param millis the time, 0 at first
  * @param term that of the last entry with a time
- * @param gaps the latest times without a leader, oldest first
+ * @param leaderless the latest times without a leader, oldest first
  * @param leaderSince when the latest leader began, as far as leases and locks are renewed by that; 0 before {@link
  *     Level#FOURTH_RELEASE}
  */
-public record ClusterTime(long millis, long term, List<Gap> gaps, long leaderSince) {
+public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderless, long leaderSince) {
     public static final ClusterTime ZERO = new ClusterTime(0, 0, List.of(), 0);
 
     /** How much longer something stays that came due without a leader, or as long as its own ttl if that is shorter. */
     private static final long GRACE_MILLIS = 5_000;
 
     /**
-     * A leader that is silent for longer was frozen, or had no majority. What it wrote last may have waited for one too, so a gap
-     * begins as much earlier.
+     * A leader that is silent for longer was frozen, or had no majority. What it wrote last may have waited for one too, so the time
+     * without a leader begins as much earlier.
      */
     private static final long MAX_SILENCE_MILLIS = 2_500;
 
@@ -37,8 +37,8 @@ public record ClusterTime(long millis, long term, List<Gap> gaps, long leaderSin
 
     private static final int WITHOUT_LEADER = 1;
 
-    /** From shortly before one entry with a time to the next. */
-    public record Gap(long from, long to) {}
+    /** A time without a leader: from shortly before one entry with a time to the next. */
+    public record LeaderlessTime(long from, long to) {}
 
     /**
      * The time when another entry says it; it never goes back.
@@ -47,11 +47,13 @@ public record ClusterTime(long millis, long term, List<Gap> gaps, long leaderSin
      */
     public ClusterTime at(long entryMillis, long entryTerm, boolean renews) {
         long now = Math.max(millis, entryMillis);
-        List<Gap> recent = new ArrayList<>(gaps);
-        recent.removeIf(gap -> gap.to() + GRACE_MILLIS < now);
+        List<LeaderlessTime> recent = new ArrayList<>(leaderless);
+        recent.removeIf(time -> time.to() + GRACE_MILLIS < now);
         if (entryTerm != term || now - millis > MAX_SILENCE_MILLIS) {
-            long behindLast = gaps.isEmpty() ? 0 : gaps.get(gaps.size() - 1).to();
-            recent.add(new Gap(Math.max(behindLast, millis - MAX_SILENCE_MILLIS), now));
+            long behindLast = leaderless.isEmpty()
+                    ? 0
+                    : leaderless.get(leaderless.size() - 1).to();
+            recent.add(new LeaderlessTime(Math.max(behindLast, millis - MAX_SILENCE_MILLIS), now));
         }
         return new ClusterTime(now, entryTerm, List.copyOf(recent), renews && entryTerm != term ? now : leaderSince);
     }
@@ -70,11 +72,11 @@ public record ClusterTime(long millis, long term, List<Gap> gaps, long leaderSin
         return end(expiry) < millis;
     }
 
-    /** The last moment of something, if it is not renewed and no further gap comes. */
+    /** The last moment of something, if it is not renewed and the cluster keeps its leader. */
     public long end(ExpiryTime expiry) {
-        for (Gap gap : gaps) {
-            if (gap.from() <= expiry.deadline() && expiry.deadline() < gap.to()) {
-                return gap.to() + Math.min(GRACE_MILLIS, expiry.ttlMillis());
+        for (LeaderlessTime time : leaderless) {
+            if (time.from() <= expiry.deadline() && expiry.deadline() < time.to()) {
+                return time.to() + Math.min(GRACE_MILLIS, expiry.ttlMillis());
             }
         }
         return expiry.deadline();
@@ -85,8 +87,8 @@ public record ClusterTime(long millis, long term, List<Gap> gaps, long leaderSin
                 .unsignedByte(leaderSince == 0 ? WITHOUT_LEADER : VERSION)
                 .number(millis)
                 .number(term)
-                .count(gaps.size());
-        gaps.forEach(gap -> out.number(gap.from()).number(gap.to()));
+                .count(leaderless.size());
+        leaderless.forEach(time -> out.number(time.from()).number(time.to()));
         return (leaderSince == 0 ? out : out.number(leaderSince)).toBytes();
     }
 
@@ -104,12 +106,12 @@ public record ClusterTime(long millis, long term, List<Gap> gaps, long leaderSin
         int version = in.version(VERSION);
         long millis = in.counter();
         long term = in.counter();
-        List<Gap> gaps = new ArrayList<>();
+        List<LeaderlessTime> leaderless = new ArrayList<>();
         for (int left = in.count(2 * Long.BYTES); left > 0; left--) {
-            gaps.add(new Gap(in.counter(), in.counter()));
+            leaderless.add(new LeaderlessTime(in.counter(), in.counter()));
         }
         long leaderSince = version == WITHOUT_LEADER ? 0 : in.counter();
         in.end();
-        return new ClusterTime(millis, term, gaps, leaderSince);
+        return new ClusterTime(millis, term, leaderless, leaderSince);
     }
 }

@@ -1,17 +1,17 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.storage.Database.Family;
-import io.trivet.statemachine.storage.Gaps.Gap;
+import io.trivet.statemachine.storage.DeletedRanges.DeletedRange;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Walks rows in the order of their keys, or against it, as they were when it was made. Begins at the first. It goes around the family's
- * {@link Gaps}, and adds to them. One thread.
+ * {@link DeletedRanges}, and adds to them. One thread.
  */
 public final class Cursor implements AutoCloseable {
-    /** One that passes more deleted rows than this at once looks for a {@link Gaps gap}, or makes one. */
+    /** One that passes more deleted rows than this at once looks for a deleted range, or makes one. */
     private static final int MAX_PASSED = 200;
 
     private final Database database;
@@ -20,7 +20,7 @@ public final class Cursor implements AutoCloseable {
     private final byte @Nullable [] before;
     private final Scan.Source scans;
     private final long sequence;
-    private final Gaps gaps;
+    private final DeletedRanges deletedRanges;
 
     /** Gives up where many rows were deleted. */
     private final Scan quick;
@@ -45,7 +45,7 @@ public final class Cursor implements AutoCloseable {
         this.before = before;
         this.scans = scans;
         this.sequence = sequence;
-        this.gaps = database.gaps(family);
+        this.deletedRanges = database.deletedRanges(family);
         this.quick = scans.open(from, before, MAX_PASSED);
         seek(from);
     }
@@ -97,23 +97,23 @@ public final class Cursor implements AutoCloseable {
         here = null;
         byte[] at = Arrays.compareUnsigned(target, from) < 0 ? from : target;
         while (at != null && (before == null || Arrays.compareUnsigned(at, before) < 0)) {
-            Gap gap = gaps.at(at, sequence);
-            if (gap != null) {
-                at = gap.end();
+            DeletedRange deleted = deletedRanges.at(at, sequence);
+            if (deleted != null) {
+                at = deleted.end();
                 continue;
             }
             quick.seek(at);
             if (isSettled(quick)) {
                 return;
             }
-            byte[] next = gaps.nextStart(at, sequence);
+            byte[] next = deletedRanges.nextStart(at, sequence);
             byte[] end = next == null || (before != null && Arrays.compareUnsigned(before, next) < 0) ? before : next;
             scan(at, end).toFirst();
             if (hasSettledThoroughly()) {
-                database.addGap(family, at, key, sequence);
+                database.addDeletedRange(family, at, key, sequence);
                 return;
             }
-            database.addGap(family, at, end, sequence);
+            database.addDeletedRange(family, at, end, sequence);
             at = end;
         }
     }
@@ -132,23 +132,23 @@ public final class Cursor implements AutoCloseable {
         here = null;
         byte[] to = target;
         while (to == null || Arrays.compareUnsigned(from, to) < 0) {
-            Gap gap = gaps.before(to, sequence);
-            if (gap != null) {
-                to = gap.start();
+            DeletedRange deleted = deletedRanges.before(to, sequence);
+            if (deleted != null) {
+                to = deleted.start();
                 continue;
             }
             quickBefore(to);
             if (isSettled(quick)) {
                 return;
             }
-            byte[] previous = gaps.previousEnd(to, sequence);
+            byte[] previous = deletedRanges.previousEnd(to, sequence);
             byte[] start = previous == null || Arrays.compareUnsigned(previous, from) < 0 ? from : previous;
             scan(start, to).toLast();
             if (hasSettledThoroughly()) {
-                database.addGap(family, behind(key), to, sequence);
+                database.addDeletedRange(family, behind(key), to, sequence);
                 return;
             }
-            database.addGap(family, start, to, sequence);
+            database.addDeletedRange(family, start, to, sequence);
             to = start;
         }
     }

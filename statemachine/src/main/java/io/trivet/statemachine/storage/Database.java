@@ -108,13 +108,13 @@ public final class Database implements RowSource, AutoCloseable {
     private final Path folder;
     private final Deque<RocksObject> resources = new ArrayDeque<>();
     private final Map<Family, ColumnFamilyHandle> families = new EnumMap<>(Family.class);
-    private final Map<Family, Gaps> gaps = new EnumMap<>(Family.class);
+    private final Map<Family, DeletedRanges> deletedRanges = new EnumMap<>(Family.class);
     private final RecentPuts recentPuts = new RecentPuts();
 
     /** Views that outlast the call that made them. Guarded by itself. */
     private final Set<View> held = new HashSet<>();
 
-    /** Held while a batch is written and while a gap is added, so that no row comes into a gap unseen. */
+    /** Held while a batch is written and while a deleted range is added, so that no row comes into one unseen. */
     private final ReentrantLock writing = new ReentrantLock();
 
     private final ReadOptions readOptions = keep(new ReadOptions());
@@ -212,7 +212,7 @@ public final class Database implements RowSource, AutoCloseable {
         Iterator<ColumnFamilyHandle> named = handles.listIterator(1);
         for (Family family : Family.values()) {
             families.put(family, named.next());
-            gaps.put(family, new Gaps());
+            deletedRanges.put(family, new DeletedRanges());
         }
         return opened;
     }
@@ -429,7 +429,7 @@ public final class Database implements RowSource, AutoCloseable {
         writing.lock();
         try {
             for (Put put : batch.puts) {
-                gaps(put.family()).cut(put.key());
+                deletedRanges(put.family()).cut(put.key());
             }
             rocks.write(writeOptions, batch.rows);
             recentPuts.add(List.copyOf(batch.puts), rocks.getLatestSequenceNumber());
@@ -559,16 +559,16 @@ public final class Database implements RowSource, AutoCloseable {
         return handle;
     }
 
-    Gaps gaps(Family family) {
-        return Objects.requireNonNull(gaps.get(family));
+    DeletedRanges deletedRanges(Family family) {
+        return Objects.requireNonNull(deletedRanges.get(family));
     }
 
     /** Adds a range that has no rows, neither at a sequence number nor since. Does without where a write is under way: reads do not wait. */
-    void addGap(Family family, byte[] start, byte @Nullable [] end, long sequence) {
+    void addDeletedRange(Family family, byte[] start, byte @Nullable [] end, long sequence) {
         if (writing.tryLock()) {
             try {
                 if (recentPuts.goBackTo(sequence)) {
-                    gaps(family).add(start, recentPuts.first(family, start, end, sequence), sequence);
+                    deletedRanges(family).add(start, recentPuts.first(family, start, end, sequence), sequence);
                 }
             } finally {
                 writing.unlock();

@@ -127,7 +127,7 @@ public final class Leases {
         batch.put(
                 Family.META,
                 ExpiryRows.TIME,
-                new ClusterTime(time.millis(), 0, time.gaps(), time.leaderSince()).encode());
+                new ClusterTime(time.millis(), 0, time.leaderless(), time.leaderSince()).encode());
     }
 
     public Lease renew(Batch batch, Lease lease) {

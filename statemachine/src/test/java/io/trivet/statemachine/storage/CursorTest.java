@@ -49,7 +49,7 @@ class CursorTest {
         }
     }
 
-    /** Mostly few rows are left, so that there are gaps; the thread that writes reads too. */
+    /** Mostly few rows are left, so that there are deleted ranges; the thread that writes reads too. */
     private static void write(Database database, Random random) {
         try (Batch batch = database.batch()) {
             for (int i = 0; i < WRITES; i++) {
