@@ -134,7 +134,7 @@ public final class Node implements AutoCloseable {
         StoreMetrics storeMetrics = new StoreMetrics(scheduler, metrics, store);
         storeMetrics.register(config.limits().maxStoreBytes());
         RaftService raft = opened(startRaft(folder, store, fatal, http::starting, metrics, clients, raftTls));
-        storeMetrics.registerAges(raft.log()::timeMillis);
+        storeMetrics.registerAges(raft.log()::clusterMillis);
         Retention retention = opened(new Retention(
                 scheduler,
                 raft.log(),

@@ -55,12 +55,12 @@ final class StoreMetrics {
     }
 
     /** Adds what has an age, once there is the cluster's time. */
-    void registerAges(LongSupplier timeMillis) {
+    void registerAges(LongSupplier clusterMillis) {
         metrics.gauge(
                 "trivet.idempotency.oldest.seconds",
                 "The age of the oldest answer that is kept for a repeated write; 0 without any",
                 store,
-                known -> known.oldestOutcomeAge(timeMillis.getAsLong()) / 1000.0);
+                known -> known.oldestOutcomeAge(clusterMillis.getAsLong()) / 1000.0);
     }
 
     private void rowCache(String result, ToDoubleFunction<Store> lookUps) {

@@ -95,10 +95,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Says that an entry begins; what it writes has the time of its leader's clock. */
     void begin(Proposal proposal, long term) {
-        long clock = proposal.clockMillis();
-        now = level >= Level.THIRD_RELEASE ? clock : Math.max(state.clockMillis(), clock);
-        if (proposal.timeMillis() > 0) {
-            leases.begin(batch, proposal.timeMillis(), term, level);
+        long clock = proposal.wallMillis();
+        now = level >= Level.THIRD_RELEASE ? clock : Math.max(state.wallMillis(), clock);
+        if (proposal.clusterMillis() > 0) {
+            leases.begin(batch, proposal.clusterMillis(), term, level);
         }
     }
 
@@ -364,7 +364,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
                 state.appliedTerm(),
                 revision,
                 state.compactedRevision(),
-                state.clockMillis(),
+                state.wallMillis(),
                 state.keys() + keysMore);
         return revision;
     }

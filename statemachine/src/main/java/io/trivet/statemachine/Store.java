@@ -228,8 +228,8 @@ public final class Store implements AutoCloseable {
      * The store's clock: that of the leader which proposed the last entry, milliseconds since the epoch, 0 before the first. Before
      * {@link Level#THIRD_RELEASE} it is the highest ever.
      */
-    public long clockMillis() {
-        return state().clockMillis();
+    public long wallMillis() {
+        return state().wallMillis();
     }
 
     /** The cluster's time, as the last entry said that had it. Any thread; a plain read of memory. */
@@ -250,11 +250,11 @@ public final class Store implements AutoCloseable {
     /**
      * How many milliseconds ago the oldest write with an idempotency key was done that is still known; 0 without any.
      *
-     * @param timeMillis the cluster's time
+     * @param clusterMillis the cluster's time
      */
-    public long oldestOutcomeAge(long timeMillis) {
+    public long oldestOutcomeAge(long clusterMillis) {
         long oldest = live.applier().oldestOutcomeMillis();
-        long now = level() >= Level.THIRD_RELEASE ? timeMillis : clockMillis();
+        long now = level() >= Level.THIRD_RELEASE ? clusterMillis : wallMillis();
         return oldest < 0 ? 0 : Math.max(0, now - oldest);
     }
 

@@ -586,7 +586,7 @@ class GoldenBytesTest {
         buffer.position(1).put(bytes).flip().position(1);
         Proposal decoded = ProposalCodec.decode(buffer);
         assertEquals(1, buffer.position());
-        assertEquals(1_700_000_000_000L, decoded.clockMillis());
+        assertEquals(1_700_000_000_000L, decoded.wallMillis());
         assertEquals(listed.length, decoded.writes().size());
         for (int i = 0; i < listed.length; i++) {
             Command command = decoded.writes().get(i).command();

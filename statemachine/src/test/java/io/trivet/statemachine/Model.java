@@ -55,8 +55,8 @@ final class Model {
     List<Outcome> apply(long entryIndex, long entryTerm, Proposal proposal) {
         index = entryIndex;
         term = entryTerm;
-        clock = level < 5 ? Math.max(clock, proposal.clockMillis()) : proposal.clockMillis();
-        leases.begin(proposal.timeMillis(), entryTerm, level);
+        clock = level < 5 ? Math.max(clock, proposal.wallMillis()) : proposal.wallMillis();
+        leases.begin(proposal.clusterMillis(), entryTerm, level);
         return proposal.writes().stream().map(this::apply).toList();
     }
 

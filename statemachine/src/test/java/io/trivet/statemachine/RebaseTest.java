@@ -66,7 +66,7 @@ class RebaseTest {
         try (Store store = Store.open(rebased, "new", Rows.SMALL)) {
             assertEquals(model.index, store.appliedIndex());
             assertEquals(model.term, store.appliedTerm());
-            assertEquals(model.clock, store.clockMillis());
+            assertEquals(model.clock, store.wallMillis());
             assertEquals(model.living(), store.keys());
             assertEquals(model.level, store.level());
             assertEquals(model.revision + BUMP, store.revision());

@@ -140,7 +140,7 @@ class StoreModelTest {
         assertEquals(model.term, store.appliedTerm());
         assertEquals(model.revision, store.revision());
         assertEquals(model.compacted, store.compactedRevision());
-        assertEquals(model.clock, store.clockMillis());
+        assertEquals(model.clock, store.wallMillis());
         assertEquals(model.living(), store.keys());
         assertEquals(model.level, store.level());
         assertEquals(model.leases.time, store.time().millis());

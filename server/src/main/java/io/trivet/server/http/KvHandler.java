@@ -96,7 +96,7 @@ final class KvHandler {
                         Instant.ofEpochMilli(record.modifiedMillis()).toString());
             }
             if (record.expiry() != null) {
-                headers.put("Kv-Ttl", record.expiry().left(read.timeMillis()) + "ms");
+                headers.put("Kv-Ttl", record.expiry().left(read.clusterMillis()) + "ms");
             }
             if (record.lease() > 0) {
                 headers.put("Kv-Lease", Lifetimes.text(record.lease()));

@@ -229,6 +229,6 @@ final class LeaseHandler {
         return Json.object()
                 .put("id", Lifetimes.text(id))
                 .put("ttl", ttl)
-                .put("remaining", expiry.left(keys.timeMillis()) + "ms");
+                .put("remaining", expiry.left(keys.clusterMillis()) + "ms");
     }
 }

@@ -243,7 +243,7 @@ final class ListHandler {
     }
 
     private void write(JsonGenerator json, ListRequest list, Item item) throws IOException {
-        RecordJson.write(json, item.key(), item.record(), list.detail() == Detail.RECORD, lists.timeMillis());
+        RecordJson.write(json, item.key(), item.record(), list.detail() == Detail.RECORD, lists.clusterMillis());
     }
 
     private static Map<String, String> headers(KvList read) {

@@ -56,7 +56,7 @@ final class LockHandler {
                     Map<String, String> headers = new LinkedHashMap<>();
                     Outcome outcome = outcome(ended, headers);
                     if (outcome instanceof Outcome.LockHeld held) {
-                        throw ErrorAnswers.lockHeld(headers, LockJson.holder(held.record(), keys.timeMillis()));
+                        throw ErrorAnswers.lockHeld(headers, LockJson.holder(held.record(), keys.clusterMillis()));
                     }
                     return Response.json(200, headers, LockJson.of(key, (Outcome.Locked) outcome));
                 });

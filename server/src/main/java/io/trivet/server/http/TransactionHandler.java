@@ -44,7 +44,7 @@ final class TransactionHandler {
         return run(request, transaction, (done, headers) -> {
             List<Operation> carriedOut = done.succeeded() ? transaction.then() : transaction.otherwise();
             request.setSubjects(() -> Subject.of(transaction, carriedOut));
-            return Response.json(200, headers, json -> TransactionJson.write(json, done, keys.timeMillis()));
+            return Response.json(200, headers, json -> TransactionJson.write(json, done, keys.clusterMillis()));
         });
     }
 

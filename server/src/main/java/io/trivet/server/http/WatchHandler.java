@@ -44,14 +44,14 @@ final class WatchHandler {
     private static final Duration MAX_PROGRESS_INTERVAL = Duration.ofSeconds(8);
 
     private final WatchService watches;
-    private final LongSupplier timeMillis;
+    private final LongSupplier clusterMillis;
     private final AnswerLimits limits;
     private final Duration progressInterval;
 
     /** @param idleTimeout how long connections may be silent */
     WatchHandler(Services services, Duration idleTimeout) {
         this.watches = services.watches();
-        this.timeMillis = services.keys()::timeMillis;
+        this.clusterMillis = services.keys()::clusterMillis;
         this.limits = new AnswerLimits(services.scheduler(), UNREAD_BYTES, idleTimeout);
         Duration half = idleTimeout.dividedBy(2);
         this.progressInterval = half.compareTo(MAX_PROGRESS_INTERVAL) < 0 ? half : MAX_PROGRESS_INTERVAL;
@@ -64,7 +64,7 @@ final class WatchHandler {
                 !lines,
                 ListHandler.flag(parameters, "previous"),
                 !ListHandler.flag(parameters, "keys_only"),
-                timeMillis);
+                clusterMillis);
         long limit = ListHandler.limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE);
         WatchRequest asked = new WatchRequest(
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));

@@ -58,7 +58,7 @@ record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterCl
     }
 
     @Override
-    public long timeMillis() {
+    public long clusterMillis() {
         return clock.millis();
     }
 

@@ -53,7 +53,7 @@ public interface ReplicatedLog {
     @Nullable Duration staleness();
 
     /** The cluster's time, by which records and leases end: milliseconds, as far as this node knows. */
-    long timeMillis();
+    long clusterMillis();
 
     /** Whether this node leads the cluster, as far as it knows. */
     boolean isLeader();

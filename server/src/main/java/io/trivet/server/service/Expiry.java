@@ -89,7 +89,7 @@ public final class Expiry implements AutoCloseable {
      */
     private @Nullable Command next() {
         Due due = store.view(view -> view.due(MAX_AT_ONCE));
-        long now = log.timeMillis();
+        long now = log.clusterMillis();
         boolean isSilent = due.next() < Long.MAX_VALUE && (!hasBegun || now - due.time() >= MAX_SILENCE_MILLIS);
         return due.isEmpty() && now <= due.next() && !isSilent ? null : new Command.Expire(due.keys(), due.leases());
     }

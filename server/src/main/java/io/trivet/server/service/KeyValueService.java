@@ -181,8 +181,8 @@ public final class KeyValueService {
     }
 
     /** The cluster's time, by which records and leases end. */
-    public long timeMillis() {
-        return log.timeMillis();
+    public long clusterMillis() {
+        return log.clusterMillis();
     }
 
     /** How stale the store is at most; null when that is not known. */
@@ -260,7 +260,7 @@ public final class KeyValueService {
                 ? CompletableFuture.completedFuture(found)
                 : CompletableFuture.supplyAsync(() -> onDisk(key, options.revision()), workers);
         return read.thenApply(answer ->
-                new KvRead(answer.revision(), answer.record(), options.consistency(), staleness, timeMillis()));
+                new KvRead(answer.revision(), answer.record(), options.consistency(), staleness, clusterMillis()));
     }
 
     /** Looks a key up on this thread; null when that might take long. */

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param record the key's record at that revision, null when it had none
  * @param consistency the consistency that the request asked for
  * @param staleness for stale reads, how stale the answer is at most; null when that is not known
- * @param timeMillis the cluster's time, by which the record ends
+ * @param clusterMillis the cluster's time, by which the record ends
  */
 public record KvRead(
         long revision,
         @Nullable KeyRecord record,
         Consistency consistency,
         @Nullable Duration staleness,
-        long timeMillis) {}
+        long clusterMillis) {}

@@ -114,8 +114,8 @@ public final class ListService implements AutoCloseable {
     }
 
     /** The cluster's time, by which records end. */
-    public long timeMillis() {
-        return keys.timeMillis();
+    public long clusterMillis() {
+        return keys.clusterMillis();
     }
 
     /**

@@ -37,6 +37,6 @@ public final class TokenService {
 
     /** How many milliseconds a token lasts on; 0 when it is over, {@link Long#MAX_VALUE} for ever. */
     public long left(Token token) {
-        return token.expiry() == null ? Long.MAX_VALUE : token.expiry().left(keys.timeMillis());
+        return token.expiry() == null ? Long.MAX_VALUE : token.expiry().left(keys.clusterMillis());
     }
 }

@@ -64,7 +64,7 @@ public class AppliedLog implements ReplicatedLog {
     }
 
     @Override
-    public long timeMillis() {
+    public long clusterMillis() {
         return now;
     }
 

@@ -64,7 +64,7 @@ class OwnWritesTest {
         }
 
         @Override
-        public long timeMillis() {
+        public long clusterMillis() {
             return 0;
         }
 

@@ -279,7 +279,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     }
 
     @Override
-    public long timeMillis() {
+    public long clusterMillis() {
         return clock.millis();
     }
 

@@ -62,9 +62,9 @@ public final class ProposalCodec {
         ByteWriter out =
                 new ByteWriter(writes.stream().mapToInt(Write::expectedBytes).sum());
         int version = level >= Level.THIRD_RELEASE ? VERSION : version(writes);
-        out.unsignedByte(version).counter(proposal.clockMillis());
+        out.unsignedByte(version).counter(proposal.wallMillis());
         if (version >= TIMED) {
-            out.counter(proposal.timeMillis());
+            out.counter(proposal.clusterMillis());
         }
         if (version != SINGLE) {
             out.count(writes.size());
@@ -119,14 +119,14 @@ public final class ProposalCodec {
     public static Proposal decode(ByteBuffer data) {
         ByteReader in = new ByteReader(data, WHAT);
         int version = in.version(VERSION);
-        long clockMillis = in.counter();
-        long timeMillis = version >= TIMED ? in.counter() : 0;
+        long wallMillis = in.counter();
+        long clusterMillis = version >= TIMED ? in.counter() : 0;
         List<Write> writes = version == SINGLE ? List.of(write(in)) : in.list(LEAST_BYTES, ProposalCodec::write);
         in.check(
                 isAllowed(writes) && (version == VERSION || version == version(writes)),
                 "commands that do not belong into such an entry");
         in.end();
-        return new Proposal(clockMillis, timeMillis, writes);
+        return new Proposal(wallMillis, clusterMillis, writes);
     }
 
     private static Write write(ByteReader in) {

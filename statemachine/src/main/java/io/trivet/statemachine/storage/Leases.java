@@ -88,17 +88,17 @@ public final class Leases {
      * Makes a lease. If its id was chosen, no other may have it.
      *
      * @param token as in {@link Lease}
-     * @param clockMillis the store's clock
+     * @param wallMillis the store's clock
      */
-    public Lease grant(Batch batch, Command.GrantLease grant, String token, long clockMillis) {
-        long id = grant.lease() == 0 ? nextLease(batch, clockMillis) : grant.lease();
+    public Lease grant(Batch batch, Command.GrantLease grant, String token, long wallMillis) {
+        long id = grant.lease() == 0 ? nextLease(batch, wallMillis) : grant.lease();
         Lease lease = new Lease(id, grant.ttl(), ExpiryTime.from(time.millis(), grant.ttlMillis()), 0, 0, token);
         put(batch, lease);
         return lease;
     }
 
-    private long nextLease(Batch batch, long clockMillis) {
-        lastLease = Math.max(lastLease + 1, clockMillis << ID_BITS);
+    private long nextLease(Batch batch, long wallMillis) {
+        lastLease = Math.max(lastLease + 1, wallMillis << ID_BITS);
         while (lease(lastLease) != null) { // a client has chosen this id
             lastLease++;
         }

@@ -13,11 +13,11 @@ import java.nio.ByteBuffer;
  * @param appliedTerm that entry's term
  * @param revision the store's revision, at least 1 from {@link Level#THIRD_RELEASE} on
  * @param compactedRevision the oldest readable revision
- * @param clockMillis that of the leader which proposed the last entry; before {@link Level#THIRD_RELEASE} the highest ever
+ * @param wallMillis that of the leader which proposed the last entry; before {@link Level#THIRD_RELEASE} the highest ever
  * @param keys how many keys have a record
  */
 public record StoreState(
-        long appliedIndex, long appliedTerm, long revision, long compactedRevision, long clockMillis, long keys) {
+        long appliedIndex, long appliedTerm, long revision, long compactedRevision, long wallMillis, long keys) {
     static final StoreState INITIAL = new StoreState(0, 0, 0, 0, 0, 0);
 
     private static final int VERSION = 1;
@@ -26,7 +26,7 @@ public record StoreState(
     private static final long FIRST_REBASED_INDEX = 2;
 
     public StoreState withCompactedRevision(long compacted) {
-        return new StoreState(appliedIndex, appliedTerm, revision, compacted, clockMillis, keys);
+        return new StoreState(appliedIndex, appliedTerm, revision, compacted, wallMillis, keys);
     }
 
     /** @throws IllegalArgumentException when no revision could follow */
@@ -39,7 +39,7 @@ public record StoreState(
                 appliedTerm,
                 revision + bump,
                 revision + bump,
-                clockMillis,
+                wallMillis,
                 keys);
     }
 
@@ -50,7 +50,7 @@ public record StoreState(
                 .number(appliedTerm)
                 .number(revision)
                 .number(compactedRevision)
-                .number(clockMillis)
+                .number(wallMillis)
                 .number(keys)
                 .toBytes();
     }

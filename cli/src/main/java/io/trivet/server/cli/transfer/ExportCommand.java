@@ -111,7 +111,7 @@ public final class ExportCommand extends RecordCommand {
         Path folder = temporary == null ? Disk.parent(file) : temporary;
         try (ExtractedBackup opened = ExtractedBackup.open(file, folder, bytes -> {})) {
             Store store = opened.store();
-            long timeMillis = store.time().millis();
+            long clusterMillis = store.time().millis();
             ListRequest request = new ListRequest(
                     KeyRange.ofPrefix(Keys.bytes(prefix)),
                     revision == null ? 0 : revision,
@@ -130,7 +130,7 @@ public final class ExportCommand extends RecordCommand {
                 }
                 for (ListResult.Entry entry : page.entries()) {
                     if (entry instanceof ListResult.Item item) {
-                        terminal.printJson(json(item, timeMillis));
+                        terminal.printJson(json(item, clusterMillis));
                     }
                 }
                 count += page.count();
@@ -143,10 +143,10 @@ public final class ExportCommand extends RecordCommand {
         }
     }
 
-    private static String json(ListResult.Item item, long timeMillis) throws IOException {
+    private static String json(ListResult.Item item, long clusterMillis) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try (JsonGenerator json = JSON.createGenerator(text)) {
-            RecordJson.write(json, item.key(), item.record(), true, timeMillis);
+            RecordJson.write(json, item.key(), item.record(), true, clusterMillis);
         }
         return text.toString(StandardCharsets.UTF_8);
     }

@@ -173,7 +173,7 @@ final class LeaseCalls {
             return answer.setTTL(-1).build();
         }
         Lease lease = found.lease();
-        answer.setTTL(seconds(lease.expiry().left(keys.timeMillis())))
+        answer.setTTL(seconds(lease.expiry().left(keys.clusterMillis())))
                 .setGrantedTTL(seconds(lease.expiry().ttlMillis()));
         if (asked.getKeys()) {
             found.keys().forEach(key -> answer.addKeys(UnsafeByteOperations.unsafeWrap(key)));

@@ -42,12 +42,12 @@ public record LockJson(Lifetime lifetime, String ttl, byte[] value, String conte
     }
 
     /** The holder of a lock that another client wants. */
-    public static ObjectNode holder(KeyRecord record, long timeMillis) {
+    public static ObjectNode holder(KeyRecord record, long clusterMillis) {
         ObjectNode json = Json.object();
         RecordJson.put(json, "value", record.value());
         json.put("token", record.createRevision());
         if (record.expiry() != null) {
-            json.put("remaining", record.expiry().left(timeMillis) + "ms");
+            json.put("remaining", record.expiry().left(clusterMillis) + "ms");
         }
         return json;
     }

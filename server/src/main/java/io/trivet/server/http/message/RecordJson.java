@@ -21,17 +21,17 @@ public final class RecordJson {
 
     /**
      * @param withValue whether to include the value
-     * @param timeMillis the cluster's time, by which the record ends
+     * @param clusterMillis the cluster's time, by which the record ends
      */
-    public static void write(JsonGenerator json, byte[] key, KeyRecord record, boolean withValue, long timeMillis)
+    public static void write(JsonGenerator json, byte[] key, KeyRecord record, boolean withValue, long clusterMillis)
             throws IOException {
         json.writeStartObject();
-        writeFields(json, key, record, withValue, timeMillis);
+        writeFields(json, key, record, withValue, clusterMillis);
         json.writeEndObject();
     }
 
     /** As {@link #write}, into an object that has other fields too. */
-    static void writeFields(JsonGenerator json, byte[] key, KeyRecord record, boolean withValue, long timeMillis)
+    static void writeFields(JsonGenerator json, byte[] key, KeyRecord record, boolean withValue, long clusterMillis)
             throws IOException {
         write(json, "key", key);
         if (withValue) {
@@ -46,7 +46,7 @@ public final class RecordJson {
                     "modified", Instant.ofEpochMilli(record.modifiedMillis()).toString());
         }
         if (record.expiry() != null) {
-            json.writeStringField("ttl", record.expiry().left(timeMillis) + "ms");
+            json.writeStringField("ttl", record.expiry().left(clusterMillis) + "ms");
         }
         if (record.lease() > 0) {
             json.writeStringField("lease", Lifetimes.text(record.lease()));

@@ -254,22 +254,22 @@ public final class TransactionJson {
         return Objects.requireNonNull(NAMES.get(operation.getClass()));
     }
 
-    /** @param timeMillis the cluster's time, by which records end */
-    public static void write(JsonGenerator json, Outcome.Transacted done, long timeMillis) throws IOException {
+    /** @param clusterMillis the cluster's time, by which records end */
+    public static void write(JsonGenerator json, Outcome.Transacted done, long clusterMillis) throws IOException {
         json.writeStartObject();
         json.writeBooleanField("succeeded", done.succeeded());
         json.writeNumberField("revision", done.revision());
         json.writeArrayFieldStart("results");
         for (OperationResult result : done.results()) {
             json.writeStartObject();
-            write(json, result, done.revision(), timeMillis);
+            write(json, result, done.revision(), clusterMillis);
             json.writeEndObject();
         }
         json.writeEndArray();
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, OperationResult result, long revision, long timeMillis)
+    private static void write(JsonGenerator json, OperationResult result, long revision, long clusterMillis)
             throws IOException {
         if (result instanceof OperationResult.Put put) {
             json.writeStringField("op", "put");
@@ -278,7 +278,7 @@ public final class TransactionJson {
             Item previous = put.previous();
             if (previous != null) {
                 json.writeFieldName("previous");
-                write(json, previous, true, timeMillis);
+                write(json, previous, true, clusterMillis);
             }
         } else if (result instanceof OperationResult.Appended appended) {
             json.writeStringField("op", "append");
@@ -290,7 +290,7 @@ public final class TransactionJson {
             json.writeStringField("op", "delete");
             json.writeNumberField("deleted", deleted.count());
             if (!deleted.records().isEmpty()) {
-                write(json, "previous", deleted.records(), true, timeMillis);
+                write(json, "previous", deleted.records(), true, clusterMillis);
             }
         } else if (result instanceof OperationResult.Got got) {
             KeyRecord record = got.record();
@@ -299,27 +299,27 @@ public final class TransactionJson {
             if (record == null) {
                 json.writeNull();
             } else {
-                write(json, new Item(got.key(), record), true, timeMillis);
+                write(json, new Item(got.key(), record), true, clusterMillis);
             }
         } else if (result instanceof OperationResult.Listed listed) {
             json.writeStringField("op", "list");
-            write(json, "items", listed.items(), listed.values(), timeMillis);
+            write(json, "items", listed.items(), listed.values(), clusterMillis);
             json.writeBooleanField("more", listed.more());
         } else {
             throw new AssertionError(result);
         }
     }
 
-    private static void write(JsonGenerator json, String name, List<Item> items, boolean values, long timeMillis)
+    private static void write(JsonGenerator json, String name, List<Item> items, boolean values, long clusterMillis)
             throws IOException {
         json.writeArrayFieldStart(name);
         for (Item item : items) {
-            write(json, item, values, timeMillis);
+            write(json, item, values, clusterMillis);
         }
         json.writeEndArray();
     }
 
-    private static void write(JsonGenerator json, Item item, boolean withValue, long timeMillis) throws IOException {
-        RecordJson.write(json, item.key(), item.record(), withValue, timeMillis);
+    private static void write(JsonGenerator json, Item item, boolean withValue, long clusterMillis) throws IOException {
+        RecordJson.write(json, item.key(), item.record(), withValue, clusterMillis);
     }
 }

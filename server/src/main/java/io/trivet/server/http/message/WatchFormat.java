@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  * @param events whether they are server-sent events
  * @param previous whether each change has the record before it
  * @param values whether records have their values
- * @param timeMillis the cluster's time, by which records end
+ * @param clusterMillis the cluster's time, by which records end
  */
-public record WatchFormat(boolean events, boolean previous, boolean values, LongSupplier timeMillis) {
+public record WatchFormat(boolean events, boolean previous, boolean values, LongSupplier clusterMillis) {
     private static final long NO_ID = -1;
 
     /** A message is not longer, unless a single change is. */
@@ -109,7 +109,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Long
         if (record == null) {
             RecordJson.write(json, "key", change.key());
         } else {
-            RecordJson.writeFields(json, change.key(), record, values, timeMillis.getAsLong());
+            RecordJson.writeFields(json, change.key(), record, values, clusterMillis.getAsLong());
         }
         if (previous) {
             KeyRecord before = change.previous();
@@ -117,7 +117,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Long
             if (before == null) {
                 json.writeNull();
             } else {
-                RecordJson.write(json, change.key(), before, values, timeMillis.getAsLong());
+                RecordJson.write(json, change.key(), before, values, clusterMillis.getAsLong());
             }
         }
         json.writeEndObject();

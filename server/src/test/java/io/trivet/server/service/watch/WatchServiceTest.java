@@ -329,7 +329,7 @@ class WatchServiceTest {
         }
 
         @Override
-        public long timeMillis() {
+        public long clusterMillis() {
             return 0;
         }
 
