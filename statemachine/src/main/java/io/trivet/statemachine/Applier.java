@@ -51,7 +51,7 @@ final class Applier {
 
     private final Database database;
     private final CurrentRecords latest;
-    private final PublishedState progress;
+    private final PublishedState published;
     private final Compaction compaction;
     private final KeptOutcomes outcomes;
     private final Leases leases;
@@ -59,16 +59,16 @@ final class Applier {
     private final Tokens tokens;
     private volatile @Nullable Throwable failure;
 
-    Applier(Database database, CurrentRecords latest, PublishedState progress, Leases leases) {
+    Applier(Database database, CurrentRecords latest, PublishedState published, Leases leases) {
         this.leases = leases;
         this.database = database;
         this.latest = latest;
-        this.progress = progress;
-        this.compaction = new Compaction(database, progress);
+        this.published = published;
+        this.compaction = new Compaction(database, published);
         this.outcomes = new KeptOutcomes(database, MAX_OUTCOMES, MAX_OUTCOME_BYTES);
         this.waiters = new LockWaiters(database);
         this.tokens = new Tokens(database);
-        progress.publish(tokens.all());
+        published.publish(tokens.all());
     }
 
     List<List<Outcome>> apply(List<Entry> entries, IntPredicate wanted) {
@@ -99,7 +99,7 @@ final class Applier {
     }
 
     private void requireAscending(List<Entry> entries) {
-        long previous = progress.published().appliedIndex();
+        long previous = published.state().appliedIndex();
         for (Entry entry : entries) {
             if (entry.index() <= previous) {
                 throw new IllegalArgumentException("entry " + entry.index() + " comes after entry " + previous);
@@ -119,7 +119,7 @@ final class Applier {
 
     private List<List<Outcome>> applyAll(List<Entry> entries, List<Proposal> proposals, IntPredicate wanted) {
         List<List<Outcome>> done = new ArrayList<>(entries.size());
-        try (ApplyBatch pending = new ApplyBatch(database, latest, progress, outcomes, leases, waiters, tokens)) {
+        try (ApplyBatch pending = new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens)) {
             for (int i = 0; i < entries.size(); i++) {
                 List<Outcome> outcomesOfEntry = applyEntry(entries.get(i), proposals.get(i), pending);
                 done.add(wanted.test(i) ? outcomesOfEntry : List.of());

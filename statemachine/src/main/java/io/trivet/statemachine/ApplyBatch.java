@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final Database database;
     private final CurrentRecords latest;
-    private final PublishedState progress;
+    private final PublishedState published;
     private final KeptOutcomes outcomes;
     private final Leases leases;
     private final Locking locking;
@@ -71,7 +71,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     ApplyBatch(
             Database database,
             CurrentRecords latest,
-            PublishedState progress,
+            PublishedState published,
             KeptOutcomes outcomes,
             Leases leases,
             LockWaiters waiters,
@@ -82,10 +82,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         this.locking = new Locking(this, waiters);
         this.database = database;
         this.latest = latest;
-        this.progress = progress;
-        this.state = progress.published();
-        this.membership = progress.membership();
-        this.level = progress.level();
+        this.published = published;
+        this.state = published.state();
+        this.membership = published.membership();
+        this.level = published.level();
         this.batch = database.batch();
     }
 
@@ -149,7 +149,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     /** Says that the entry is applied. */
     void advance(long index, long term) {
         state = new StoreState(index, term, state.revision(), state.compactedRevision(), now, state.keys());
-        progress.entries().add(index, state.revision());
+        published.entries().add(index, state.revision());
     }
 
     /**
@@ -273,7 +273,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     @Override
-    public KeyRecord shown(KeyRecord record) {
+    public KeyRecord withCurrentExpiry(KeyRecord record) {
         Lease lease = record.lease() == 0 ? null : leases.lease(record.lease());
         ExpiryTime expiry =
                 lease == null ? record.expiryAt(leases.time()) : leases.time().renewed(lease.expiry());
@@ -282,7 +282,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Whether everything decided is visible in the database too. */
     boolean isWritten() {
-        return state.appliedIndex() == progress.published().appliedIndex();
+        return state.appliedIndex() == published.state().appliedIndex();
     }
 
     /** As they are in the database, where everything decided must be visible; see {@link #isWritten}. */
@@ -388,13 +388,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         // Before the rows: a reader that sees them must find out that its token has ended before they were written.
         // One that gains a permission may see the rows from before for a moment, which it may read as an earlier
         // revision anyway.
-        progress.publish(tokens.all());
-        progress.announce(state.revision());
+        published.publish(tokens.all());
+        published.announce(state.revision());
         latest.write(batch, changed.values());
-        progress.publish(membership);
-        progress.publishLevel(level);
-        progress.publish(leases.time());
-        progress.publish(state, changes);
+        published.publish(membership);
+        published.publishLevel(level);
+        published.publish(leases.time());
+        published.publish(state, changes);
         outcomes.written();
         leases.written();
         batch.reset();

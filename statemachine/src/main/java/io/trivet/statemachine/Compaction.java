@@ -19,11 +19,11 @@ final class Compaction {
     private static final int MAX_NOTES = 20_000;
 
     private final Database database;
-    private final PublishedState progress;
+    private final PublishedState published;
 
-    Compaction(Database database, PublishedState progress) {
+    Compaction(Database database, PublishedState published) {
         this.database = database;
-        this.progress = progress;
+        this.published = published;
     }
 
     /** The last revision up to the target that has few deletions before it; at least the next one. */
@@ -48,8 +48,8 @@ final class Compaction {
      *     is as published
      */
     void run(StoreState goal) {
-        StoreState start = progress.published();
-        progress.publish(start.withCompactedRevision(goal.compactedRevision()));
+        StoreState start = published.state();
+        published.publish(start.withCompactedRevision(goal.compactedRevision()));
         long first = start.compactedRevision() + 1;
         long end = goal.compactedRevision() + 1;
         try (Batch batch = database.batch();
@@ -62,6 +62,6 @@ final class Compaction {
             Meta.putState(batch, goal);
             database.write(batch);
         }
-        progress.publish(goal);
+        published.publish(goal);
     }
 }

@@ -30,7 +30,7 @@ public final class HeldView implements AutoCloseable {
         return store.use(live -> {
             synchronized (this) {
                 if (!isClosed && live.database() == database) {
-                    return Lister.list(view, live.progress().time(), request);
+                    return Lister.list(view, live.published().time(), request);
                 }
             }
             return store.view(now -> now.list(request));

@@ -58,7 +58,7 @@ final class Locking {
                     : rejected(Reason.TOO_MANY_WAITERS);
         }
         waiters.remove(batch.batch(), lock.key(), request.ticket());
-        return new Outcome.LockHeld(batch.state().revision(), batch.shown(record));
+        return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(record));
     }
 
     private Outcome grant(byte[] key, LockRequest request) {

@@ -13,7 +13,7 @@ import io.trivet.statemachine.storage.StoreState;
 import java.nio.file.Path;
 
 /** An open database with what reads it and what applies to it: what {@link Store} swaps as a whole. */
-record OpenStore(Database database, PublishedState progress, Applier applier, Reader reader) {
+record OpenStore(Database database, PublishedState published, Applier applier, Reader reader) {
 
     /** Makes a store without a key, on disk when this returns. */
     static void create(Path folder, String clusterId, StoreOptions options) {
@@ -54,11 +54,11 @@ record OpenStore(Database database, PublishedState progress, Applier applier, Re
     static OpenStore of(Database database, String clusterId, RowCache rows) {
         StoreState state = Meta.open(database, clusterId);
         Leases leases = new Leases(database);
-        PublishedState progress =
+        PublishedState published =
                 new PublishedState(state, Meta.membership(database), Meta.level(database), leases.time());
         CurrentRecords latest = new CurrentRecords(database, rows);
-        Applier applier = new Applier(database, latest, progress, leases);
-        return new OpenStore(database, progress, applier, new Reader(database, latest, progress));
+        Applier applier = new Applier(database, latest, published, leases);
+        return new OpenStore(database, published, applier, new Reader(database, latest, published));
     }
 
     /** @throws StoreException when applying failed before */

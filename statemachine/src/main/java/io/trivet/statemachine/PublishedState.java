@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class PublishedState {
     private final EntryRevisions entries = new EntryRevisions();
-    private volatile StoreState published;
+    private volatile StoreState state;
     private volatile long announcedRevision;
     private volatile Membership membership;
     private volatile int level;
@@ -25,15 +25,15 @@ final class PublishedState {
     private volatile List<ChangeListener> listeners = List.of();
 
     PublishedState(StoreState state, Membership membership, int level, ClusterTime time) {
-        published = state;
+        this.state = state;
         this.membership = membership;
         this.level = level;
         this.time = time;
         announcedRevision = state.revision();
     }
 
-    StoreState published() {
-        return published;
+    StoreState state() {
+        return state;
     }
 
     long announcedRevision() {
@@ -50,12 +50,12 @@ final class PublishedState {
     }
 
     void publish(StoreState state) {
-        published = state;
+        this.state = state;
     }
 
     /** Publishes the state that these changes lead to. */
     void publish(StoreState state, List<KeyChange> changes) {
-        published = state;
+        this.state = state;
         if (!changes.isEmpty()) {
             listeners.forEach(listener -> listener.changed(changes));
         }

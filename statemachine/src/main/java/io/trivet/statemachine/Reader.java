@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class Reader {
     private final Database database;
     private final CurrentRecords latest;
-    private final PublishedState progress;
+    private final PublishedState published;
     private final History history;
 
-    Reader(Database database, CurrentRecords latest, PublishedState progress) {
+    Reader(Database database, CurrentRecords latest, PublishedState published) {
         this.database = database;
         this.latest = latest;
-        this.progress = progress;
-        this.history = new History(database, () -> progress.published().compactedRevision());
+        this.published = published;
+        this.history = new History(database, () -> published.state().compactedRevision());
     }
 
     /**
@@ -33,14 +33,14 @@ final class Reader {
      * An absent key does not say since when it is absent, so a batch that came between sends it the slow way.
      */
     Read read(byte[] key) {
-        long before = progress.published().revision();
+        long before = published.state().revision();
         Read read = withExpiry(read(before, latest.get(key)), true);
         return read == null ? readInView(key) : read;
     }
 
     /** As {@link #read}, but null where that takes a view, or a file that it may not read. */
     @Nullable Read tryRead(byte[] key, boolean files) {
-        long before = progress.published().revision();
+        long before = published.state().revision();
         Found found = files ? new Found(latest.get(key)) : latest.tryGet(key);
         return found == null ? null : withExpiry(read(before, found.row()), files);
     }
@@ -51,7 +51,7 @@ final class Reader {
         if (read == null || record == null || (record.lease() == 0 && record.holder() == null)) {
             return read;
         } else if (files || record.lease() == 0 || ExpiryRows.isInMemory(database, record.lease())) {
-            return new Read(read.revision(), ExpiryRows.withExpiry(database, progress.time(), record));
+            return new Read(read.revision(), ExpiryRows.withExpiry(database, published.time(), record));
         }
         return null;
     }
@@ -61,14 +61,14 @@ final class Reader {
         if (record != null) {
             return new Read(Math.max(before, record.modRevision()), record);
         }
-        return progress.announcedRevision() == before ? new Read(before, null) : null;
+        return published.announcedRevision() == before ? new Read(before, null) : null;
     }
 
     private Read readInView(byte[] key) {
         try (View view = database.view()) {
             long revision = Meta.state(view).revision();
             KeyRecord record = decoded(view.get(Family.LATEST, key));
-            return new Read(revision, record == null ? null : ExpiryRows.withExpiry(view, progress.time(), record));
+            return new Read(revision, record == null ? null : ExpiryRows.withExpiry(view, published.time(), record));
         }
     }
 
@@ -79,12 +79,12 @@ final class Reader {
      * that is looked at last.
      */
     PastRead readAt(byte[] key, long revision) {
-        long newest = progress.published().revision();
+        long newest = published.state().revision();
         if (revision > newest) {
             return new PastRead.Future(newest);
         }
         byte[] row = history.rowAt(key, latest.get(key), revision);
-        long compacted = progress.published().compactedRevision();
+        long compacted = published.state().compactedRevision();
         return revision < compacted
                 ? new PastRead.Compacted(compacted)
                 : new PastRead.At(Objects.requireNonNull(withExpiry(new Read(revision, decoded(row)), true)));

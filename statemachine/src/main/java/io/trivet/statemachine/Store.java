@@ -68,7 +68,7 @@ public final class Store implements AutoCloseable {
         this.options = options;
         this.rows = new RowCache(options.rowCacheBytes());
         this.live = OpenStore.open(folder.live(), clusterId, options, rows);
-        live.progress().listen(listeners);
+        live.published().listen(listeners);
     }
 
     /**
@@ -186,7 +186,7 @@ public final class Store implements AutoCloseable {
     public <T extends @Nullable Object> T view(Function<StoreView, T> read) {
         return use(live -> {
             try (View view = live.database().view()) {
-                return read.apply(new StoreView(view, live.progress()));
+                return read.apply(new StoreView(view, live.published()));
             }
         });
     }
@@ -211,7 +211,7 @@ public final class Store implements AutoCloseable {
      * it is not known, as the entry was not among the latest.
      */
     public long revisionUpTo(long index) {
-        return live.progress().entries().upTo(index);
+        return live.published().entries().upTo(index);
     }
 
     /** The oldest revision that is readable, 0 before the first compaction. */
@@ -234,7 +234,7 @@ public final class Store implements AutoCloseable {
 
     /** The cluster's time, as the last entry said that had it. Any thread; a plain read of memory. */
     public ClusterTime time() {
-        return live.progress().time();
+        return live.published().time();
     }
 
     /** All tokens, by their ids. Any thread; a plain read of memory. */
@@ -244,7 +244,7 @@ public final class Store implements AutoCloseable {
 
     /** All tokens, users and roles. Any thread; a plain read of memory. */
     public Accounts accounts() {
-        return live.progress().accounts();
+        return live.published().accounts();
     }
 
     /**
@@ -260,16 +260,16 @@ public final class Store implements AutoCloseable {
 
     /** Who is a member of the cluster, as the last entry applied that said so; {@link Membership#NONE} before it. */
     public Membership membership() {
-        return live.progress().membership();
+        return live.published().membership();
     }
 
     /** The cluster's {@link Level}, as the last entry applied that raised it. Any thread; a plain read of memory. */
     public int level() {
-        return live.progress().level();
+        return live.published().level();
     }
 
     private StoreState state() {
-        return live.progress().published();
+        return live.published().state();
     }
 
     /**
@@ -319,7 +319,7 @@ public final class Store implements AutoCloseable {
             folder.promote();
             rows.clear();
             live = OpenStore.open(folder.live(), clusterId, options, rows);
-            live.progress().listen(listeners);
+            live.published().listen(listeners);
             closed = false;
         } finally {
             inUse.writeLock().unlock();
@@ -351,7 +351,7 @@ public final class Store implements AutoCloseable {
         rows.clear();
         listeners.clear();
         live = OpenStore.of(live.database(), clusterId, rows);
-        live.progress().listen(listeners);
+        live.published().listen(listeners);
     }
 
     /** Gives back the disk space of some deleted rows. Any thread; may take long, and ends early when the store is closed or replaced. */

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreView {
     private final View view;
-    private final PublishedState progress;
+    private final PublishedState published;
     private final ClusterTime time;
 
-    StoreView(View view, PublishedState progress) {
+    StoreView(View view, PublishedState published) {
         this.view = view;
-        this.progress = progress;
-        this.time = progress.time();
+        this.published = published;
+        this.time = published.time();
     }
 
     /**
@@ -94,14 +94,14 @@ public final class StoreView {
      *
      * @param most how many records and leases, at most
      */
-    public Due due(int most) {
-        long nextToken = progress.accounts().tokens().values().stream()
+    public Due findDue(int most) {
+        long nextToken = published.accounts().tokens().values().stream()
                 .map(Token::expiry)
                 .filter(Objects::nonNull)
                 .mapToLong(time::end)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        return ExpiryRows.due(view, most).orAt(nextToken); // any Expire removes the tokens that are over
+        return ExpiryRows.findDue(view, most).orAt(nextToken); // any Expire removes the tokens that are over
     }
 
     /**

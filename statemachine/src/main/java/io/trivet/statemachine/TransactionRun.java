@@ -86,7 +86,7 @@ final class TransactionRun {
         byte @Nullable [] currentRow(byte[] key);
 
         /** A record as an answer has it: with its expiry as it is now, be it that of its lease. */
-        KeyRecord shown(KeyRecord record);
+        KeyRecord withCurrentExpiry(KeyRecord record);
 
         /** Walks a range; returns false when the visitor wants no more. */
         boolean walk(KeyRange range, boolean reverse, Visitor visitor);
@@ -237,7 +237,7 @@ final class TransactionRun {
             return delete(delete);
         } else if (operation instanceof Operation.Get get) {
             byte[] row = row(get.key());
-            return new OperationResult.Got(get.key(), row == null ? null : answered(get.key(), row));
+            return new OperationResult.Got(get.key(), row == null ? null : addToAnswer(get.key(), row));
         } else if (operation instanceof Operation.ListRange list) {
             return list(list);
         } else if (operation instanceof Operation.Select select) {
@@ -288,7 +288,7 @@ final class TransactionRun {
             throw new RejectedException(Reason.KEY_NOT_FOUND);
         }
         Item previous =
-                before != null && put.returnsRecords() ? new Item(put.key(), answered(put.key(), before)) : null;
+                before != null && put.returnsRecords() ? new Item(put.key(), addToAnswer(put.key(), before)) : null;
         KeyRecord kept = keepsValue ? decoded(before) : null;
         boolean created = kept == null
                 ? put(put.key(), put.contentType(), put.value(), put.lifetime())
@@ -361,7 +361,7 @@ final class TransactionRun {
         if (row == null) {
             return new OperationResult.Deleted(0);
         }
-        List<Item> records = delete.returnsRecords() ? List.of(new Item(key, answered(key, row))) : List.of();
+        List<Item> records = delete.returnsRecords() ? List.of(new Item(key, addToAnswer(key, row))) : List.of();
         set(draft(key), null);
         return new OperationResult.Deleted(1, records);
     }
@@ -381,7 +381,7 @@ final class TransactionRun {
             }
             deleted.add(draft);
             if (delete.returnsRecords()) {
-                records.add(new Item(key, answered(key, row)));
+                records.add(new Item(key, addToAnswer(key, row)));
             }
             return true;
         });
@@ -402,14 +402,14 @@ final class TransactionRun {
                 if (selector.detail() == Detail.COUNT) {
                     selector.countOne();
                 } else {
-                    selector.add(key, records.shown(RecordCodec.decode(row)));
+                    selector.add(key, records.withCurrentExpiry(RecordCodec.decode(row)));
                 }
                 return true;
             });
         }
         List<Item> items = new ArrayList<>();
         for (ListResult.Item item : selector.items()) {
-            answer(item.key(), item.record());
+            addToAnswer(item.key(), item.record());
             items.add(new Item(item.key(), item.record()));
         }
         return new OperationResult.Selected(items, selector.count(), selector.hasMore());
@@ -452,23 +452,23 @@ final class TransactionRun {
                 return false;
             }
             read(row.length);
-            KeyRecord record = records.shown(RecordCodec.decode(row));
-            KeyRecord shown = list.values() ? record : record.withoutValue();
-            answer(key, shown);
-            items.add(new Item(key, shown));
+            KeyRecord record = records.withCurrentExpiry(RecordCodec.decode(row));
+            KeyRecord listed = list.values() ? record : record.withoutValue();
+            addToAnswer(key, listed);
+            items.add(new Item(key, listed));
             return true;
         });
         return new OperationResult.Listed(items, more[0], list.values());
     }
 
-    /** A record as the answer has it, which it makes longer. */
-    private KeyRecord answered(byte[] key, byte[] row) {
-        KeyRecord shown = records.shown(RecordCodec.decode(row));
-        answer(key, shown);
-        return shown;
+    /** Counts a row towards the size of the answer, and returns its record as the answer has it. */
+    private KeyRecord addToAnswer(byte[] key, byte[] row) {
+        KeyRecord record = records.withCurrentExpiry(RecordCodec.decode(row));
+        addToAnswer(key, record);
+        return record;
     }
 
-    private void answer(byte[] key, KeyRecord record) {
+    private void addToAnswer(byte[] key, KeyRecord record) {
         answer.add(key, record);
         if (answer.isTooLarge()) {
             throw new RejectedException(Reason.ANSWER_TOO_LARGE);

@@ -21,7 +21,7 @@ record ViewedRecords(View view, ClusterTime time) implements TransactionRun.Reco
     }
 
     @Override
-    public KeyRecord shown(KeyRecord record) {
+    public KeyRecord withCurrentExpiry(KeyRecord record) {
         return ExpiryRows.withExpiry(view, time, record);
     }
 

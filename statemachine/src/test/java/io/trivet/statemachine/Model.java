@@ -238,7 +238,7 @@ final class Model {
 
     /** What a read finds: with the limit that a record has from its lease. */
     KeyRecord read(byte[] key, long at) {
-        return leases.shown(readAt(key, at));
+        return leases.withCurrentExpiry(readAt(key, at));
     }
 
     /** A deletion hands a lock over. */

@@ -110,7 +110,7 @@ final class ModelLeases {
                         || (lifetime instanceof Lifetime.Forever && replaced.holder() != null));
     }
 
-    KeyRecord shown(KeyRecord record) {
+    KeyRecord withCurrentExpiry(KeyRecord record) {
         if (record == null || record.lease() == 0) {
             return record == null ? null : record.withExpiry(ownExpiry(record));
         }

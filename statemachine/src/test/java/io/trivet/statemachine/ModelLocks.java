@@ -60,7 +60,7 @@ final class ModelLocks {
             return locked(mine);
         } else if (!lock.waits()) {
             remove(lock.key(), request.ticket());
-            return new Outcome.LockHeld(model.revision, model.leases.shown(record));
+            return new Outcome.LockHeld(model.revision, model.leases.withCurrentExpiry(record));
         }
         if (!hear(lock.key(), request.ticket())) {
             Waiter waiter = new Waiter(request);

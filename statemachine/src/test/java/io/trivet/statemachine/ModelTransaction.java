@@ -174,7 +174,7 @@ final class ModelTransaction {
             return new OperationResult.Deleted(count, delete.returnsRecords() ? records : List.of());
         } else if (operation instanceof Operation.Get get) {
             KeyRecord record = now.get(get.key());
-            return new OperationResult.Got(get.key(), record == null ? null : model.leases.shown(record));
+            return new OperationResult.Got(get.key(), record == null ? null : model.leases.withCurrentExpiry(record));
         }
         Operation.ListRange list = (Operation.ListRange) operation;
         List<byte[]> keys = keys(list.range());
@@ -208,7 +208,7 @@ final class ModelTransaction {
     }
 
     private OperationResult.Item item(byte[] key, KeyRecord record) {
-        return new OperationResult.Item(key, model.leases.shown(record));
+        return new OperationResult.Item(key, model.leases.withCurrentExpiry(record));
     }
 
     private List<byte[]> keys(KeyRange range) {

@@ -189,7 +189,7 @@ final class Script {
 
     private Command expire() {
         apply(new Write(new Command.Expire(List.of(), List.of()))); // has the time
-        ExpiryRows.Due due = store.view(view -> view.due(100));
+        ExpiryRows.Due due = store.view(view -> view.findDue(100));
         return new Command.Expire(due.keys(), due.leases());
     }
 

@@ -88,7 +88,7 @@ public final class Expiry implements AutoCloseable {
      * could have things ended once it has one again. Null when there is nothing to end or to write.
      */
     private @Nullable Command next() {
-        Due due = store.view(view -> view.due(MAX_AT_ONCE));
+        Due due = store.view(view -> view.findDue(MAX_AT_ONCE));
         long now = log.clusterMillis();
         boolean isSilent = due.next() < Long.MAX_VALUE && (!hasBegun || now - due.time() >= MAX_SILENCE_MILLIS);
         return due.isEmpty() && now <= due.next() && !isSilent ? null : new Command.Expire(due.keys(), due.leases());

@@ -33,7 +33,7 @@ public final class ExpiryAudit {
         ExpiryTime expiry = record.expiry();
         if (expiry != null) {
             due++;
-            return record.lease() == 0 && isDue(ExpiryRows.due(expiry, key), expiry);
+            return record.lease() == 0 && isDue(ExpiryRows.dueKey(expiry, key), expiry);
         }
         leased++;
         Size size = sizes.getOrDefault(record.lease(), new Size(0, 0));
@@ -54,7 +54,7 @@ public final class ExpiryAudit {
                 due++;
                 Size size = sizes.remove(behind);
                 boolean agrees = new Size(lease.keys(), lease.bytes()).equals(size == null ? new Size(0, 0) : size)
-                        && isDue(ExpiryRows.due(lease.expiry(), behind), lease.expiry());
+                        && isDue(ExpiryRows.dueKey(lease.expiry(), behind), lease.expiry());
                 require(agrees, "a lease does not agree with its records");
             }
             page = ExpiryRows.leases(view, behind, PAGE);

@@ -77,18 +77,18 @@ public final class ExpiryRows {
                 .array();
     }
 
-    static byte[] due(ExpiryTime expiry, byte[] key) {
-        return due(expiry.deadline(), RECORD, key);
+    static byte[] dueKey(ExpiryTime expiry, byte[] key) {
+        return dueKey(expiry.deadline(), RECORD, key);
     }
 
-    static byte[] due(ExpiryTime expiry, long lease) {
-        return due(
+    static byte[] dueKey(ExpiryTime expiry, long lease) {
+        return dueKey(
                 expiry.deadline(),
                 WHOLE_LEASE,
                 ByteBuffer.allocate(Long.BYTES).putLong(lease).array());
     }
 
-    private static byte[] due(long deadline, byte kind, byte[] subject) {
+    private static byte[] dueKey(long deadline, byte kind, byte[] subject) {
         return ByteBuffer.allocate(SUBJECT_AT + subject.length)
                 .put(DUE)
                 .putLong(deadline)
@@ -191,7 +191,7 @@ public final class ExpiryRows {
      *
      * @param most how many, at most
      */
-    public static Due due(View view, int most) {
+    public static Due findDue(View view, int most) {
         ClusterTime time = ClusterTime.decode(view.get(Family.META, TIME));
         List<byte[]> keys = new ArrayList<>();
         List<Long> leases = new ArrayList<>();

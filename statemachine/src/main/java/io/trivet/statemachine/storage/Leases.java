@@ -137,20 +137,20 @@ public final class Leases {
 
     /** Gives a lease another expiry. */
     public Lease setExpiry(Batch batch, Lease lease, ExpiryTime expiry) {
-        batch.delete(Family.META, ExpiryRows.due(lease.expiry(), lease.id()));
+        batch.delete(Family.META, ExpiryRows.dueKey(lease.expiry(), lease.id()));
         Lease changed = lease.with(expiry);
         put(batch, changed);
         return changed;
     }
 
     private void put(Batch batch, Lease lease) {
-        batch.put(Family.META, ExpiryRows.due(lease.expiry(), lease.id()), ExpiryRows.ttl(lease.expiry()));
+        batch.put(Family.META, ExpiryRows.dueKey(lease.expiry(), lease.id()), ExpiryRows.ttl(lease.expiry()));
         unwritten.put(lease.id(), Optional.of(lease));
     }
 
     /** Forgets a lease whose records are deleted. */
     public void remove(Batch batch, Lease lease) {
-        batch.delete(Family.META, ExpiryRows.due(lease.expiry(), lease.id()));
+        batch.delete(Family.META, ExpiryRows.dueKey(lease.expiry(), lease.id()));
         unwritten.put(lease.id(), Optional.empty());
     }
 
@@ -167,7 +167,7 @@ public final class Leases {
         if (before != null && RecordCodec.expires(before)) {
             KeyRecord record = RecordCodec.decode(before);
             if (record.expiry() != null) {
-                batch.delete(Family.META, ExpiryRows.due(record.expiry(), key));
+                batch.delete(Family.META, ExpiryRows.dueKey(record.expiry(), key));
             } else {
                 batch.delete(Family.META, ExpiryRows.keyOfLease(record.lease(), key));
                 resize(record.lease(), -1, -bytes(key, before));
@@ -176,7 +176,7 @@ public final class Leases {
         if (after != null && RecordCodec.expires(after)) {
             KeyRecord record = RecordCodec.decode(after);
             if (record.expiry() != null) {
-                batch.put(Family.META, ExpiryRows.due(record.expiry(), key), ExpiryRows.ttl(record.expiry()));
+                batch.put(Family.META, ExpiryRows.dueKey(record.expiry(), key), ExpiryRows.ttl(record.expiry()));
             } else {
                 batch.put(Family.META, ExpiryRows.keyOfLease(record.lease(), key), new byte[0]);
                 resize(record.lease(), 1, bytes(key, after));

@@ -154,8 +154,8 @@ class DeletedRowsTest {
                     1_000,
                     i -> new Command.Put(job(i), new byte[0], "", Condition.ALWAYS, new Lifetime.Ttl(3_600_000)));
         }
-        assertPassesFew("looking for what is over", () -> store.view(view -> view.due(10)));
+        assertPassesFew("looking for what is over", () -> store.view(view -> view.findDue(10)));
         applyMany(1_000, i -> delete(job(i)));
-        assertPassesFew("the same with nothing left", () -> store.view(view -> view.due(10)));
+        assertPassesFew("the same with nothing left", () -> store.view(view -> view.findDue(10)));
     }
 }
