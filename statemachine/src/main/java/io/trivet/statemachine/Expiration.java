@@ -37,7 +37,7 @@ final class Expiration {
             return new Outcome.NotPossible(batch.state().revision(), Reason.LEASE_NOT_FOUND, 0);
         }
         delete(lease, false);
-        return new Outcome.Ended(batch.state().revision(), records);
+        return new Outcome.RecordsDeleted(batch.state().revision(), records);
     }
 
     /** Ends what is over; all of it must be in the database. */
@@ -50,7 +50,7 @@ final class Expiration {
                 expire(lease);
             }
         }
-        return new Outcome.Ended(batch.state().revision(), records);
+        return new Outcome.RecordsDeleted(batch.state().revision(), records);
     }
 
     /** Ends a lease that is over. One that a leader has renewed gets the deadline that it has by that, and is found no more until then. */

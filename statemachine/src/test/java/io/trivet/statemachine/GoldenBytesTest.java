@@ -229,7 +229,7 @@ class GoldenBytesTest {
         requireOutcome(
                 "01" + "0b" + "0000000000000005" + id + "00000002" + "3173" + time + "00000000000003e9",
                 new Outcome.Leased(5, 7, "1s", new ExpiryTime(1_000, 1_001)));
-        requireOutcome("01" + "0c" + "0000000000000005" + "0000000000000002", new Outcome.Ended(5, 2));
+        requireOutcome("01" + "0c" + "0000000000000005" + "0000000000000002", new Outcome.RecordsDeleted(5, 2));
 
         String record = "01" + "01" + "%s" + "0000000000000009" + "0000000000000007" + "0000000000000002" + "%s"
                 + "00000000" + "00000002" + "76ff";

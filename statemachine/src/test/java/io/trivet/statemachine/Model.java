@@ -124,7 +124,7 @@ final class Model {
             return leases.renew(revision, renew.lease());
         } else if (command instanceof Command.EndLease end) {
             return leases.leases.containsKey(end.lease())
-                    ? new Outcome.Ended(
+                    ? new Outcome.RecordsDeleted(
                             revision + (keysOf(end.lease()).isEmpty() ? 0 : 1), end(end.lease(), Kind.DELETE))
                     : new Outcome.NotPossible(revision, Outcome.Reason.LEASE_NOT_FOUND, 0);
         } else if (command instanceof Command.Expire expire) {
@@ -188,7 +188,7 @@ final class Model {
                 records += end(lease, Kind.EXPIRE);
             }
         }
-        return new Outcome.Ended(revision, records);
+        return new Outcome.RecordsDeleted(revision, records);
     }
 
     private long end(long lease, Kind kind) {

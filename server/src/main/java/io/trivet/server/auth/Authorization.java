@@ -47,7 +47,7 @@ public final class Authorization {
     private final Caller caller;
     private final Permissions permissions;
     private final Grant grant;
-    private volatile boolean asked;
+    private volatile boolean checked;
 
     Authorization(Caller caller, Permissions permissions, Grant grant) {
         this.caller = caller;
@@ -74,9 +74,9 @@ public final class Authorization {
         return permissions.list();
     }
 
-    /** Whether a handler has asked what is allowed. */
-    public boolean wasAsked() {
-        return asked;
+    /** Whether a handler has checked a permission. */
+    public boolean wasChecked() {
+        return checked;
     }
 
     /** Whether the token is as it was, as far as this node knows. */
@@ -136,7 +136,7 @@ public final class Authorization {
      * @param what says instead what the permission is missing for
      */
     public void require(Access access, @Nullable KeyRange range, String what) {
-        asked = true;
+        checked = true;
         if (!permissions.allow(access, range)) {
             throw missing(access, what.isEmpty() ? "" : " on " + what);
         }
@@ -144,7 +144,7 @@ public final class Authorization {
 
     /** Requires a permission for some keys, whichever they are. */
     public void requireSome(Access access) {
-        asked = true;
+        checked = true;
         if (!allowsAll() && keys(access).isEmpty()) {
             throw missing(access, " on any key");
         }
@@ -157,7 +157,7 @@ public final class Authorization {
      */
     public void requireAdminOr(boolean isOwn) {
         if (isOwn) {
-            markAsked();
+            markChecked();
         } else {
             require(Access.ADMIN, null);
         }
@@ -199,9 +199,9 @@ public final class Authorization {
         return keys.stream().map(KeyRange::ofKey).allMatch(key -> permissions.allow(access, key));
     }
 
-    /** Says that there is nothing to ask for. */
-    void markAsked() {
-        asked = true;
+    /** Says that there is nothing to check. */
+    void markChecked() {
+        checked = true;
     }
 
     /** What binds a write to the token as it is now; null where tokens are off. */

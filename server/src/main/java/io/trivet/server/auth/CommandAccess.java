@@ -30,7 +30,7 @@ public final class CommandAccess {
         } else if (command instanceof Command.Transaction transaction) {
             transaction.comparisons().forEach(comparison -> authorization.require(Access.READ, comparison.range()));
             transaction.operations().forEach(operation -> require(operation, authorization));
-            authorization.markAsked(); // there may be none
+            authorization.markChecked(); // there may be none
         } else if (command instanceof Command.Lock lock) {
             authorization.require(Access.WRITE, KeyRange.ofKey(lock.key()));
         } else if (command instanceof Command.RenewLock renew) {

@@ -140,7 +140,7 @@ final class KvHandler {
 
     private static Response written(Outcome ended, Request request) {
         Map<String, String> headers = new LinkedHashMap<>();
-        Outcome outcome = Idempotency.outcome(ended, headers);
+        Outcome outcome = Idempotency.requireDone(ended, headers);
         if (outcome instanceof Outcome.Written written) {
             headers.put("ETag", EntityTags.of(written.revision()));
             return Response.empty(written.created() ? 201 : 204, headers);

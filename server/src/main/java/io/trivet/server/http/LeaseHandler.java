@@ -76,7 +76,7 @@ final class LeaseHandler {
 
     CompletableFuture<Response> end(Request request) {
         return write(request, new Command.EndLease(id(request)), (outcome, headers) -> {
-            headers.put("Kv-Deleted", String.valueOf(((Outcome.Ended) outcome).records()));
+            headers.put("Kv-Deleted", String.valueOf(((Outcome.RecordsDeleted) outcome).records()));
             return Response.empty(204, headers);
         });
     }
@@ -89,7 +89,7 @@ final class LeaseHandler {
             Request request, Command command, BiFunction<Outcome, Map<String, String>, Response> response) {
         return writes.write(request, command).thenApply(ended -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            return response.apply(Idempotency.outcome(ended, headers), headers);
+            return response.apply(Idempotency.requireDone(ended, headers), headers);
         });
     }
 

@@ -54,7 +54,7 @@ final class LockHandler {
         return locks.lock(wanted, asked.patience(), request.timeout(), departure, request.executor())
                 .thenApply(ended -> {
                     Map<String, String> headers = new LinkedHashMap<>();
-                    Outcome outcome = outcome(ended, headers);
+                    Outcome outcome = requireDone(ended, headers);
                     if (outcome instanceof Outcome.LockHeld held) {
                         throw ErrorAnswers.lockHeld(headers, LockJson.holder(held.record(), keys.clusterMillis()));
                     }
@@ -98,7 +98,7 @@ final class LockHandler {
         Command renew = new Command.RenewLock(key, request.fencingToken(), millis, ttl);
         return renewLock(request, renew, key).thenApply(ended -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            Outcome outcome = outcome(ended, headers);
+            Outcome outcome = requireDone(ended, headers);
             Outcome.Locked renewed = outcome instanceof Outcome.Leased leased
                     ? new Outcome.Locked(leased.revision(), request.fencingToken(), leased.ttl())
                     : (Outcome.Locked) outcome;
@@ -134,18 +134,18 @@ final class LockHandler {
         Command unlock = LockService.unlock(request.key(), request.fencingToken());
         return writes.write(request, unlock).thenApply(ended -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            if (!((Outcome.Transacted) outcome(ended, headers)).succeeded()) {
+            if (!((Outcome.Transacted) requireDone(ended, headers)).succeeded()) {
                 throw ErrorAnswers.lockLost(headers);
             }
             return Response.empty(204, headers);
         });
     }
 
-    private static Outcome outcome(Outcome ended, Map<String, String> headers) {
-        Outcome outcome = Idempotency.original(ended, headers);
+    private static Outcome requireDone(Outcome ended, Map<String, String> headers) {
+        Outcome outcome = Idempotency.unwrapped(ended, headers);
         if (outcome instanceof Outcome.NotPossible notPossible && notPossible.reason() == Reason.LOCK_LOST) {
             throw ErrorAnswers.lockLost(headers);
         }
-        return Idempotency.outcome(outcome, headers);
+        return Idempotency.requireDone(outcome, headers);
     }
 }

@@ -54,7 +54,7 @@ final class TransactionHandler {
             BiFunction<Outcome.Transacted, Map<String, String>, Response> response) {
         return writes.transact(request, transaction).thenApply(outcome -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            return response.apply((Outcome.Transacted) Idempotency.outcome(outcome, headers), headers);
+            return response.apply((Outcome.Transacted) Idempotency.requireDone(outcome, headers), headers);
         });
     }
 

@@ -70,7 +70,7 @@ final class WatchMessages {
             return format.reset();
         } else if (message instanceof Watch.Begun begun) {
             return format.progress(begun.revision());
-        } else if (message instanceof Watch.Ended end) {
+        } else if (message instanceof Watch.WatchEnd end) {
             byte[] last = unfinished > 0 ? finished() : NOTHING;
             ended = true;
             return lastId >= end.revision() ? last : joined(last, format.progress(end.revision()));

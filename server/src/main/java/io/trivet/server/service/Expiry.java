@@ -77,7 +77,7 @@ public final class Expiry implements AutoCloseable {
                 .thenComposeAsync(
                         outcome -> {
                             hasBegun = true;
-                            expired.increment((double) ((Outcome.Ended) outcome).records());
+                            expired.increment((double) ((Outcome.RecordsDeleted) outcome).records());
                             return expireNext(); // there may be more
                         },
                         timer);

@@ -85,9 +85,9 @@ public final class KeyValueService {
      * @return its outcome, also when it was refused
      */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
-        CompletableFuture<Ended> ended = log.propose(write, Deadline.after(timeout, scheduler), thread)
-                .handle((outcome, failure) -> new Ended(outcome, failure, scheduler.nanoTime()));
-        return counted(ended.thenApplyAsync(this::outcome, thread));
+        CompletableFuture<WriteResult> result = log.propose(write, Deadline.after(timeout, scheduler), thread)
+                .handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()));
+        return counted(result.thenApplyAsync(this::outcome, thread));
     }
 
     /** Does a transaction that cannot change anything, as a linearizable read. */
@@ -97,14 +97,14 @@ public final class KeyValueService {
     }
 
     /** The end of a write in the cluster, and when this node learned of it, by {@link Scheduler#nanoTime}. */
-    private record Ended(
+    private record WriteResult(
             @Nullable Outcome outcome, @Nullable Throwable failure, long at) {}
 
-    private Outcome outcome(Ended ended) {
-        metrics.answering(ended.at());
-        Outcome outcome = ended.outcome();
+    private Outcome outcome(WriteResult result) {
+        metrics.answering(result.at());
+        Outcome outcome = result.outcome();
         if (outcome == null) {
-            throw new CompletionException(Threads.unwrap(Objects.requireNonNull(ended.failure())));
+            throw new CompletionException(Threads.unwrap(Objects.requireNonNull(result.failure())));
         } else if (outcome instanceof Outcome.OutOfSpace refusal) {
             throw FailureException.unavailable(Cause.OUT_OF_SPACE, refusal.shortage());
         }

@@ -39,7 +39,7 @@ class OwnWritesTest {
 
         @Override
         public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
-            return CompletableFuture.completedFuture(new Outcome.Ended(7, 0));
+            return CompletableFuture.completedFuture(new Outcome.RecordsDeleted(7, 0));
         }
 
         @Override

@@ -132,12 +132,12 @@ public sealed interface Outcome {
     record Leased(long revision, long lease, String ttl, ExpiryTime expiry) implements Outcome {}
 
     /**
-     * Leases or records have ended.
+     * Records were deleted: they have expired, their lease has ended, or their range was deleted.
      *
      * @param revision that of the last deletion, or the store's revision when there was none
      * @param records how many were deleted
      */
-    record Ended(long revision, long records) implements Outcome {}
+    record RecordsDeleted(long revision, long records) implements Outcome {}
 
     /** A token was made, changed or deleted. */
     record TokenWritten(long revision) implements Outcome {}

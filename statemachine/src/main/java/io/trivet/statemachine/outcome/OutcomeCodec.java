@@ -85,8 +85,8 @@ public final class OutcomeCodec {
                     .number(leased.lease())
                     .text(leased.ttl());
             leased.expiry().write(out);
-        } else if (outcome instanceof Outcome.Ended ended) {
-            out.unsignedByte(ENDED).number(ended.revision()).number(ended.records());
+        } else if (outcome instanceof Outcome.RecordsDeleted deleted) {
+            out.unsignedByte(ENDED).number(deleted.revision()).number(deleted.records());
         } else if (outcome instanceof Outcome.Locked locked) {
             out.unsignedByte(LOCKED)
                     .number(locked.revision())
@@ -152,7 +152,7 @@ public final class OutcomeCodec {
         } else if (kind == LEASED) {
             return new Outcome.Leased(in.counter(), in.counter(), in.text(), ExpiryTime.read(in));
         } else if (kind == ENDED) {
-            return new Outcome.Ended(in.counter(), in.counter());
+            return new Outcome.RecordsDeleted(in.counter(), in.counter());
         } else if (kind == LOCKED) {
             return new Outcome.Locked(in.counter(), in.counter(), in.text());
         } else if (kind == HELD) {

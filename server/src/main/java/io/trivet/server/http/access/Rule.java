@@ -63,7 +63,7 @@ public enum Rule {
                 authorization.requireCurrent();
             }
             throw new CompletionException(Threads.unwrap(Objects.requireNonNull(failure)));
-        } else if (this == IN_HANDLER && !authorization.wasAsked()) {
+        } else if (this == IN_HANDLER && !authorization.wasChecked()) {
             throw new IllegalStateException("an answer was made without asking whether the caller may have it");
         } else if (this == OPEN || write || response.body() instanceof Body.Pushed) { // its sender sees to it
             return response;

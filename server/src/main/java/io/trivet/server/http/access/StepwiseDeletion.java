@@ -58,7 +58,7 @@ public final class StepwiseDeletion {
     private final Request request;
     private final KeyRange range;
     private final long begunAt;
-    private final CompletableFuture<Outcome.Ended> result = new CompletableFuture<>();
+    private final CompletableFuture<Outcome.RecordsDeleted> result = new CompletableFuture<>();
 
     private long revision;
     private long deleted;
@@ -81,7 +81,7 @@ public final class StepwiseDeletion {
     }
 
     /** Completes with the last revision and how many records there were. Called once. */
-    public CompletableFuture<Outcome.Ended> run() {
+    public CompletableFuture<Outcome.RecordsDeleted> run() {
         step(range, MAX_RECORDS);
         return result;
     }
@@ -89,7 +89,7 @@ public final class StepwiseDeletion {
     /** @param rest what is left of the range; null for nothing */
     private void step(@Nullable KeyRange rest, int records) {
         if (rest == null) {
-            result.complete(new Outcome.Ended(revision, deleted));
+            result.complete(new Outcome.RecordsDeleted(revision, deleted));
             return;
         }
         ListRequest keys = new ListRequest(

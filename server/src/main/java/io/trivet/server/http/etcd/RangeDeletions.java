@@ -34,24 +34,25 @@ final class RangeDeletions {
      * Completes with the last revision and how many records there were. The request's timeout ends the wait for the first outcome,
      * and the longest timeout that for the steps. Neither ends the deletion.
      */
-    CompletableFuture<Outcome.Ended> delete(Request request, KeyRange range) {
+    CompletableFuture<Outcome.RecordsDeleted> delete(Request request, KeyRange range) {
         Request patient = request.withTimeout(request.limits().maxTimeout());
         Operation all = new Operation.DeleteRange(range, 0);
         CompletableFuture<Outcome> first =
                 writes.outcome(patient, new Command.Transaction(List.of(), List.of(all), List.of()));
-        CompletableFuture<Outcome.Ended> whole = first.thenCompose(outcome -> StepwiseDeletion.isTooLarge(outcome)
-                ? inSteps(patient, range, outcome.revision())
-                : CompletableFuture.completedFuture(atOnce(outcome)));
+        CompletableFuture<Outcome.RecordsDeleted> whole =
+                first.thenCompose(outcome -> StepwiseDeletion.isTooLarge(outcome)
+                        ? inSteps(patient, range, outcome.revision())
+                        : CompletableFuture.completedFuture(atOnce(outcome)));
         return inTime(request, first).thenCompose(begun -> inTime(patient, whole));
     }
 
-    private static Outcome.Ended atOnce(Outcome outcome) {
+    private static Outcome.RecordsDeleted atOnce(Outcome outcome) {
         Outcome.Transacted done = (Outcome.Transacted) ClientWrites.done(outcome);
-        return new Outcome.Ended(
+        return new Outcome.RecordsDeleted(
                 done.revision(), ((OperationResult.Deleted) done.results().get(0)).count());
     }
 
-    private CompletableFuture<Outcome.Ended> inSteps(Request request, KeyRange range, long revision) {
+    private CompletableFuture<Outcome.RecordsDeleted> inSteps(Request request, KeyRange range, long revision) {
         if (!inSteps.tryAcquire()) {
             throw FailureException.unavailable(Failure.Cause.OVERLOADED, "this node deletes too many large ranges");
         }

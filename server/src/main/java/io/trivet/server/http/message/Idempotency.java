@@ -55,8 +55,8 @@ public final class Idempotency {
      * @param headers get {@code Idempotency-Replayed} in the second case, and {@code Kv-Revision}
      * @throws ProblemException when it could not be done
      */
-    public static Outcome outcome(Outcome ended, Map<String, String> headers) {
-        Outcome outcome = original(ended, headers);
+    public static Outcome requireDone(Outcome ended, Map<String, String> headers) {
+        Outcome outcome = unwrapped(ended, headers);
         if (outcome instanceof Outcome.KeyReused) {
             throw ErrorAnswers.keyReused(headers);
         } else if (outcome instanceof Outcome.NotPossible notPossible) {
@@ -66,7 +66,7 @@ public final class Idempotency {
     }
 
     /** The same, whatever it is. */
-    public static Outcome original(Outcome ended, Map<String, String> headers) {
+    public static Outcome unwrapped(Outcome ended, Map<String, String> headers) {
         Outcome outcome = ended;
         if (ended instanceof Outcome.NotPossible notPossible && notPossible.reason() == Outcome.Reason.TOKEN_CHANGED) {
             throw FailureException.tokenEnded();

@@ -121,6 +121,6 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
 
     /** The outcome of a change of tokens, if it was done. */
     public static Outcome done(Outcome ended) {
-        return Idempotency.outcome(ended, new LinkedHashMap<>());
+        return Idempotency.requireDone(ended, new LinkedHashMap<>());
     }
 }

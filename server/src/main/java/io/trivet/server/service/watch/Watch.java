@@ -39,7 +39,7 @@ public final class Watch implements AutoCloseable {
     public record Changes(ChangeSet set, List<KeyChange> changes) implements Message {}
 
     /** All changes that were asked for have been told, up to this revision. */
-    public record Ended(long revision) implements Message {}
+    public record WatchEnd(long revision) implements Message {}
 
     private enum Phase {
         /** Hears of new revisions as they come. */
@@ -165,7 +165,7 @@ public final class Watch implements AutoCloseable {
     private @Nullable Message pollChanges() {
         ChangeSet next = pending.peek();
         if (next == null ? reached() >= until() : next.revision() > until()) {
-            return new Ended(until());
+            return new WatchEnd(until());
         } else if (next != null) {
             pending.remove();
             List<KeyChange> changes = next.changes();

@@ -186,7 +186,7 @@ class WatchServiceTest {
             apply(List.of(store), 1, new Command.Put(bytes("b"), bytes("1"), "", Condition.ALWAYS));
             assertTrue(ready.tryAcquire(30, TimeUnit.SECONDS));
             assertInstanceOf(Watch.Changes.class, watch.poll(ready::release));
-            assertEquals(new Watch.Ended(1), watch.poll(ready::release));
+            assertEquals(new Watch.WatchEnd(1), watch.poll(ready::release));
         }
     }
 
