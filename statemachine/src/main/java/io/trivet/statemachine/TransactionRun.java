@@ -8,10 +8,10 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
+import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListResult;
-import io.trivet.statemachine.list.Selector;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
@@ -393,31 +393,31 @@ final class TransactionRun {
     }
 
     private OperationResult select(Operation.Select select) {
-        Selector selector = new Selector(select.selection());
+        FilteredRecords filtered = new FilteredRecords(select.filter());
         if (select.revision() > 0) {
-            selectPast(select, selector);
+            selectPast(select, filtered);
         } else {
-            walk(select.range(), selector.isReverse(), (key, row) -> {
+            walk(select.range(), filtered.isReverse(), (key, row) -> {
                 read(key, row);
-                if (selector.detail() == Detail.COUNT) {
-                    selector.countOne();
+                if (filtered.detail() == Detail.COUNT) {
+                    filtered.countOne();
                 } else {
-                    selector.add(key, records.withCurrentExpiry(RecordCodec.decode(row)));
+                    filtered.add(key, records.withCurrentExpiry(RecordCodec.decode(row)));
                 }
                 return true;
             });
         }
         List<Item> items = new ArrayList<>();
-        for (ListResult.Item item : selector.items()) {
+        for (ListResult.Item item : filtered.items()) {
             addToAnswer(item.key(), item.record());
             items.add(new Item(item.key(), item.record()));
         }
-        return new OperationResult.Selected(items, selector.count(), selector.hasMore());
+        return new OperationResult.Selected(items, filtered.count(), filtered.hasMore());
     }
 
-    private void selectPast(Operation.Select select, Selector selector) {
+    private void selectPast(Operation.Select select, FilteredRecords filtered) {
         for (KeyRange rest = select.range(); rest != null; ) {
-            ListResult found = records.list(selector.request(rest, select.revision()));
+            ListResult found = records.list(filtered.request(rest, select.revision()));
             if (!(found instanceof ListResult.Page page)) {
                 throw new RejectedException(
                         found instanceof ListResult.Compacted ? Reason.COMPACTED : Reason.FUTURE_REVISION);
@@ -427,7 +427,7 @@ final class TransactionRun {
                 ListResult.Item item = (ListResult.Item) entry;
                 read(item.key().length + item.record().value().length);
             }
-            selector.add(page);
+            filtered.add(page);
             rest = page.rest();
         }
     }

@@ -26,9 +26,9 @@ import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
-import io.trivet.statemachine.command.Selection;
-import io.trivet.statemachine.command.Selection.Order;
-import io.trivet.statemachine.command.Selection.Target;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Order;
+import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
@@ -383,13 +383,13 @@ class GoldenBytesTest {
                 + nine;
         requireTimed("06", "06" + compared + none + none, new Command.Transaction(compare, List.of(), List.of()));
 
-        Selection selection = new Selection(9, Order.DESCENDING, Target.MOD, 1, 2, 3, 4, true, false);
+        RangeFilter filter = new RangeFilter(9, Order.DESCENDING, Target.MOD, 1, 2, 3, 4, true, false);
         List<Operation> then = List.of(
                 new Operation.Put(KEY, VALUE, "", Lifetime.KEPT, Set.of(Option.MUST_EXIST, Option.RETURN_PREVIOUS)),
                 new Operation.Put(KEY, new byte[0], "", Lifetime.FOREVER, Set.of(Option.KEEP_VALUE)),
                 new Operation.Delete(KEY, true),
                 new Operation.DeleteRange(rest, 0, true),
-                new Operation.Select(rest, 9, selection),
+                new Operation.Select(rest, 9, filter),
                 new Operation.Nested(new Command.Transaction(List.of(), List.of(), List.of(new Operation.Get(KEY)))));
         String done = "00000006" + "09" + "06" + "08" + "01" + "01" + PUT_KEY + none + "00000002" + "76ff" + "09" + "01"
                 + "01" + PUT_KEY + none + none + "09" + "04" + "04" + PUT_KEY + "09" + "04" + "05" + PUT_KEY + "00"

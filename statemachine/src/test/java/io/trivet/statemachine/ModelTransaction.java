@@ -196,15 +196,15 @@ final class ModelTransaction {
         } else if (select.revision() > 0 && select.revision() < model.compacted) {
             return Outcome.Reason.COMPACTED;
         }
-        ModelSelection selection = select.revision() == 0
-                ? new ModelSelection(now, select.range(), select.selection())
-                : new ModelSelection(model, select.range(), select.revision(), select.selection());
+        ModelFilteredRecords filtered = select.revision() == 0
+                ? new ModelFilteredRecords(now, select.range(), select.filter())
+                : new ModelFilteredRecords(model, select.range(), select.revision(), select.filter());
         return new OperationResult.Selected(
-                selection.entries().stream()
+                filtered.entries().stream()
                         .map(entry -> item(entry.key(), entry.record()))
                         .toList(),
-                selection.count(),
-                selection.hasMore());
+                filtered.count(),
+                filtered.hasMore());
     }
 
     private OperationResult.Item item(byte[] key, KeyRecord record) {

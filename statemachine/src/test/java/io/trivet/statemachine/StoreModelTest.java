@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.ProposalCodec;
-import io.trivet.statemachine.command.Selection;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult;
-import io.trivet.statemachine.list.Selector;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.Database.Family;
@@ -203,26 +203,26 @@ class StoreModelTest {
                 request.toString());
     }
 
-    /** A selection that is read a page at a time, beside all records of the range in the model. */
+    /** A filter that is read a page at a time, beside all records of the range in the model. */
     private void requireSameSelection(Store store, Model model, KeyRange range, long revision) {
-        Selection selection = TestLog.selection(random, model.revision);
-        Selector selector = new Selector(selection);
+        RangeFilter filter = TestLog.filter(random, model.revision);
+        FilteredRecords filtered = new FilteredRecords(filter);
         for (KeyRange rest = range; rest != null; ) {
-            ListRequest next = selector.request(rest, revision);
+            ListRequest next = filtered.request(rest, revision);
             ListResult.Page page = (ListResult.Page) store.view(view -> view.list(next));
             assertEquals(model.revision, page.newest());
-            selector.add(page);
+            filtered.add(page);
             rest = page.rest();
         }
-        ModelSelection expected = new ModelSelection(model, range, revision, selection);
+        ModelFilteredRecords expected = new ModelFilteredRecords(model, range, revision, filter);
         assertEquals(
                 expected.items(),
-                selector.items().stream()
+                filtered.items().stream()
                         .map(item -> ModelList.item(item.key(), item.record()))
                         .toList(),
-                selection.toString());
-        assertEquals(expected.count(), selector.count());
-        assertEquals(expected.hasMore(), selector.hasMore());
+                filter.toString());
+        assertEquals(expected.count(), filtered.count());
+        assertEquals(expected.hasMore(), filtered.hasMore());
     }
 
     private byte[] randomKey() {

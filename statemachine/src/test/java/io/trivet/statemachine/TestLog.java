@@ -17,7 +17,7 @@ import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
-import io.trivet.statemachine.command.Selection;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -315,7 +315,7 @@ public final class TestLog {
         } else if (kind < 12) {
             boolean isPast = random.nextInt(4) == 0;
             long revision = isPast ? Math.max(1, revisions - random.nextInt(20)) : 0;
-            return new Operation.Select(range, revision, selection(random, revisions));
+            return new Operation.Select(range, revision, filter(random, revisions));
         }
         return new Operation.ListRange(range, 1 + random.nextInt(5), random.nextBoolean(), random.nextBoolean());
     }
@@ -330,11 +330,11 @@ public final class TestLog {
         return options;
     }
 
-    static Selection selection(Random random, long revisions) {
-        return new Selection(
+    static RangeFilter filter(Random random, long revisions) {
+        return new RangeFilter(
                 random.nextInt(5),
-                Selection.Order.values()[random.nextInt(3)],
-                Selection.Target.values()[random.nextInt(5)],
+                RangeFilter.Order.values()[random.nextInt(3)],
+                RangeFilter.Target.values()[random.nextInt(5)],
                 random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
                 random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
                 random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,

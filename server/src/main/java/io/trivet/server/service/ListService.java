@@ -8,7 +8,7 @@ import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.command.Selection;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import java.time.Duration;
@@ -64,10 +64,10 @@ public final class ListService implements AutoCloseable {
      */
     public record Selected(long newest, List<ListResult.Item> items, long count, boolean more) {}
 
-    /** Reads what a selection wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
+    /** Reads what a filter wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
     public CompletableFuture<Selected> select(
-            KeyRange range, Selection selection, ReadOptions options, Executor thread) {
-        return read(range, selection, options, thread, reader -> {
+            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
+        return read(range, filter, options, thread, reader -> {
             try (reader) {
                 List<ListResult.Item> items = reader.next(RangeReader.MAX_SORTED_BYTES);
                 if (!reader.hasEnded()) {
@@ -79,17 +79,16 @@ public final class ListService implements AutoCloseable {
     }
 
     /**
-     * Reads what a selection wants of a range, however much that is.
+     * Reads what a filter wants of a range, however much that is.
      *
      * @param first begins with it, on a thread that may wait for the disk; unless it fails, it sees to it that the reader is closed
      */
     public <T> CompletableFuture<T> read(
-            KeyRange range, Selection selection, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
+            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
         Deadline deadline = deadline(options.timeout());
         return keys.whenFresh(options, thread, pages, () -> {
             HeldView view = keys.fromStore(store::hold);
-            RangeReader reader =
-                    new RangeReader(this, pageCounts, view, range, selection, options.revision(), deadline);
+            RangeReader reader = new RangeReader(this, pageCounts, view, range, filter, options.revision(), deadline);
             try {
                 return first.apply(reader);
             } catch (RuntimeException | Error e) {

@@ -5,11 +5,11 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.command.Selection;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.ListResult.Item;
-import io.trivet.statemachine.list.Selector;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a selection wants of a range, a part at a time, all as of one moment. So an answer of any length takes the memory of one
+ * Reads what a filter wants of a range, a part at a time, all as of one moment. So an answer of any length takes the memory of one
  * part. Its methods wait for the disk, and are for one thread at a time.
  */
 public final class RangeReader implements AutoCloseable {
@@ -32,17 +32,17 @@ public final class RangeReader implements AutoCloseable {
     private final PageCounts counts;
     private final HeldView view;
     private final KeyRange range;
-    private final Selection selection;
+    private final RangeFilter filter;
 
     private @Nullable Deadline deadline;
-    private Selector selector;
+    private FilteredRecords filtered;
     private @Nullable KeyRange rest;
 
     /** How many records were read. */
     private long read;
 
     /** As they were before the last part. */
-    private Selector selectorBefore;
+    private FilteredRecords filteredBefore;
 
     private @Nullable KeyRange restBefore;
     private long readBefore;
@@ -64,19 +64,19 @@ public final class RangeReader implements AutoCloseable {
             PageCounts counts,
             HeldView view,
             KeyRange range,
-            Selection selection,
+            RangeFilter filter,
             long revision,
             Deadline deadline) {
         this.lists = lists;
         this.counts = counts;
         this.view = view;
         this.range = range;
-        this.selection = selection;
+        this.filter = filter;
         this.revision = revision;
         this.deadline = deadline;
-        this.known = selection.isPage() && revision > 0 ? counts.find(range, revision) : null;
-        this.selector = new Selector(selection);
-        this.selectorBefore = selector;
+        this.known = filter.isPage() && revision > 0 ? counts.find(range, revision) : null;
+        this.filtered = new FilteredRecords(filter);
+        this.filteredBefore = filtered;
         this.rest = range;
     }
 
@@ -87,15 +87,15 @@ public final class RangeReader implements AutoCloseable {
      * @throws FailureException when the revision cannot be read, or too much would have to be sorted
      */
     public List<Item> next(long bytes) {
-        selectorBefore = new Selector(selector);
+        filteredBefore = new FilteredRecords(filtered);
         restBefore = rest;
         readBefore = read;
-        while (!hasEnded() && (selector.isSorted() || selector.isFull() || selector.bytes() < bytes)) {
+        while (!hasEnded() && (filtered.isSorted() || filtered.isFull() || filtered.bytes() < bytes)) {
             readPage(Math.min(bytes, PAGE_BYTES));
         }
-        List<Item> items = selector.take();
+        List<Item> items = filtered.take();
         read += items.size();
-        if (hasEnded() && selection.isPage() && hasMore() && !items.isEmpty()) {
+        if (hasEnded() && filter.isPage() && hasMore() && !items.isEmpty()) {
             byte[] last = items.get(items.size() - 1).key();
             counts.put(range.from(Arrays.copyOf(last, last.length + 1)), revision, count() - read);
         }
@@ -104,7 +104,7 @@ public final class RangeReader implements AutoCloseable {
 
     /** Has the last part read once more. */
     public void back() {
-        selector = selectorBefore;
+        filtered = filteredBefore;
         rest = restBefore;
         read = readBefore;
     }
@@ -114,10 +114,10 @@ public final class RangeReader implements AutoCloseable {
         if (from == null) {
             return;
         }
-        ListRequest request = selector.request(from, revision).withMaxBytes(bytes);
+        ListRequest request = filtered.request(from, revision).withMaxBytes(bytes);
         ListResult.Page page = lists.page(view::list, request, deadline);
-        selector.add(page);
-        if (selector.isSorted() && selector.bytes() > MAX_SORTED_BYTES) {
+        filtered.add(page);
+        if (filtered.isSorted() && filtered.bytes() > MAX_SORTED_BYTES) {
             throw tooLarge(MAX_SORTED_BYTES);
         }
         newest = newest == 0 ? page.newest() : newest;
@@ -132,7 +132,7 @@ public final class RangeReader implements AutoCloseable {
 
     /** Whether everything was read. Only then {@link #count} and {@link #hasMore} are known. */
     public boolean hasEnded() {
-        return rest == null || (known != null && selector.hasMore());
+        return rest == null || (known != null && filtered.hasMore());
     }
 
     /**
@@ -167,7 +167,7 @@ public final class RangeReader implements AutoCloseable {
     public void restart() {
         deadline = null;
         known = hasEnded() ? (Long) count() : known;
-        selector = new Selector(selection);
+        filtered = new FilteredRecords(filter);
         rest = range;
         read = 0;
     }
@@ -179,12 +179,12 @@ public final class RangeReader implements AutoCloseable {
 
     /** How many records the range has, selected or not. */
     public long count() {
-        return known == null ? selector.count() : known;
+        return known == null ? filtered.count() : known;
     }
 
     /** Whether the limit has left out some that are wanted. */
     public boolean hasMore() {
-        return selector.hasMore();
+        return filtered.hasMore();
     }
 
     @Override

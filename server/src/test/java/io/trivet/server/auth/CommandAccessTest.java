@@ -17,7 +17,7 @@ import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
-import io.trivet.statemachine.command.Selection;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.net.InetAddress;
@@ -86,8 +86,8 @@ class CommandAccessTest {
         Operation[] steps = {
             put("w/1", Option.KEEP_VALUE, Option.RETURN_PREVIOUS),
             new Operation.DeleteRange(WRITABLE, 0, true),
-            new Operation.Select(READABLE, 0, Selection.ALL),
-            new Operation.Select(WRITABLE, 7, Selection.ALL)
+            new Operation.Select(READABLE, 0, RangeFilter.ALL),
+            new Operation.Select(WRITABLE, 7, RangeFilter.ALL)
         };
         List<Comparison> compare = List.of(comparison(READABLE), comparison(WRITABLE));
         assertDoesNotThrow(() -> require(transaction(compare, steps)));
@@ -100,7 +100,7 @@ class CommandAccessTest {
         requireRefused(transaction(List.of(), put("r/1", Option.KEEP_VALUE)));
         requireRefused(transaction(List.of(), new Operation.Delete(bytes("r/1"), true)));
         requireRefused(transaction(List.of(), new Operation.DeleteRange(BOTH, 0, true)));
-        requireRefused(transaction(List.of(), new Operation.Select(BOTH, 0, Selection.ALL)));
+        requireRefused(transaction(List.of(), new Operation.Select(BOTH, 0, RangeFilter.ALL)));
     }
 
     private static void requireRefused(Command.Transaction transaction) {

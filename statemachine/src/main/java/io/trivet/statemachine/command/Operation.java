@@ -341,7 +341,7 @@ public sealed interface Operation {
      *
      * @param revision as of which, without what the transaction has changed; 0 for now
      */
-    record Select(KeyRange range, long revision, Selection selection) implements Operation {
+    record Select(KeyRange range, long revision, RangeFilter filter) implements Operation {
         public Select {
             Valid.counters(revision);
         }
@@ -371,7 +371,7 @@ public sealed interface Operation {
         @Override
         public void write(ByteWriter out) {
             range.write(out.unsignedByte(KIND));
-            selection.write(out.counter(revision));
+            filter.write(out.counter(revision));
         }
     }
 
@@ -517,7 +517,7 @@ public sealed interface Operation {
             case ListRange.KIND:
                 return new ListRange(KeyRange.read(in), in.size(), in.bool(), in.bool());
             case Select.KIND:
-                return new Select(KeyRange.read(in), in.counter(), Selection.read(in));
+                return new Select(KeyRange.read(in), in.counter(), RangeFilter.read(in));
             case Nested.KIND:
                 return new Nested(Command.Transaction.read(in));
             default:

@@ -30,7 +30,7 @@ class ValidTest {
                 Map.entry("a sum", () -> new Operation.Add(EMPTY, 1)),
                 Map.entry("a deletion in a transaction", () -> new Operation.Delete(EMPTY)),
                 Map.entry("a read", () -> new Operation.Get(EMPTY)),
-                Map.entry("a past", () -> new Operation.Select(KeyRange.ALL, -1, Selection.ALL)),
+                Map.entry("a past", () -> new Operation.Select(KeyRange.ALL, -1, RangeFilter.ALL)),
                 Map.entry("a limit", () -> new Operation.DeleteRange(KeyRange.ALL, -1)),
                 Map.entry("an existence", () -> new Comparison.Exists(EMPTY, true)),
                 Map.entry("a number", () -> new Comparison.NumberIs(EMPTY, Field.LEASE, Relation.EQUAL, 1)),

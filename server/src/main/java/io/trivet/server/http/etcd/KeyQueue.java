@@ -19,9 +19,9 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Permission.Access;
-import io.trivet.statemachine.command.Selection;
-import io.trivet.statemachine.command.Selection.Order;
-import io.trivet.statemachine.command.Selection.Target;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Order;
+import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
@@ -139,8 +139,8 @@ final class KeyQueue {
         if (departure.isDone()) {
             return CompletableFuture.failedFuture(EtcdErrors.CANCELLED.exception());
         }
-        Selection before =
-                new Selection(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, entry.createRevision() - 1, true, false);
+        RangeFilter before =
+                new RangeFilter(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, entry.createRevision() - 1, true, false);
         return answered(() -> lists.select(keys(entry.name()), before, fresh(request), request.executor()), departure)
                 .thenCompose(found -> found.items().isEmpty()
                         ? requireOwn(request, entry, departure)
@@ -181,7 +181,7 @@ final class KeyQueue {
     private CompletableFuture<QueueEntry> requireOwn(
             Request request, QueueEntry entry, CompletableFuture<Void> departure) {
         KeyRange own = KeyRange.ofKey(entry.key());
-        return answered(() -> lists.select(own, Selection.ALL, fresh(request), request.executor()), departure)
+        return answered(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), departure)
                 .thenApply(found -> {
                     boolean isThere = !found.items().isEmpty()
                             && found.items().get(0).record().createRevision() == entry.createRevision();
@@ -228,7 +228,7 @@ final class KeyQueue {
     CompletableFuture<ListService.Selected> first(Request request, ByteString name) {
         KeyRange keys = keys(name.toByteArray());
         request.authorization().require(Access.READ, keys);
-        Selection first = new Selection(1, Order.ASCENDING, Target.CREATE, 0, 0, 0, 0, false, false);
+        RangeFilter first = new RangeFilter(1, Order.ASCENDING, Target.CREATE, 0, 0, 0, 0, false, false);
         return lists.select(keys, first, fresh(request), request.executor());
     }
 }

@@ -29,7 +29,7 @@ import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Permission.Access;
-import io.trivet.statemachine.command.Selection;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.util.List;
@@ -88,7 +88,7 @@ final class KvCalls {
     private CompletableFuture<RangeAnswer> range(Request request, RangeRequest asked) {
         byte[] key = KeyValues.key(request, asked.getKey());
         KeyRange range = KeyValues.range(asked.getKey(), asked.getRangeEnd());
-        Selection selection = Selections.of(asked);
+        RangeFilter filter = RangeFilters.of(asked);
         request.setSubjects(() -> List.of(Subject.ofRange(range)));
         request.authorization().require(Access.READ, range);
         ReadOptions options = new ReadOptions(
@@ -97,11 +97,11 @@ final class KvCalls {
                 0,
                 Math.max(0, asked.getRevision()),
                 request.timeout());
-        if (asked.getRangeEnd().isEmpty() && options.revision() == 0 && Selections.isWholeRecord(selection)) {
+        if (asked.getRangeEnd().isEmpty() && options.revision() == 0 && RangeFilters.isWholeRecord(filter)) {
             return keys.read(key, options, request.executor())
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }
-        return lists.read(range, selection, options, request.executor(), reader -> {
+        return lists.read(range, filter, options, request.executor(), reader -> {
             RangeAnswer answer = RangeAnswer.of(
                     reader, lists.parts(), headers, request.limits().maxTimeout());
             if (options.revision() > 0 && options.revision() <= lists.compactedRevision()) {

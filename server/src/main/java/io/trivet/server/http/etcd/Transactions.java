@@ -95,7 +95,7 @@ final class Transactions {
 
     private Operation select(RangeRequest asked) {
         return new Operation.Select(
-                range(asked.getKey(), asked.getRangeEnd()), Math.max(0, asked.getRevision()), Selections.of(asked));
+                range(asked.getKey(), asked.getRangeEnd()), Math.max(0, asked.getRevision()), RangeFilters.of(asked));
     }
 
     Operation.Put put(PutRequest asked) {

@@ -3,9 +3,9 @@ package io.trivet.statemachine.list;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.command.Selection;
-import io.trivet.statemachine.command.Selection.Order;
-import io.trivet.statemachine.command.Selection.Target;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Order;
+import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.storage.KeyRecord;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SelectorTest {
+class FilteredRecordsTest {
     /** Key, value, modRevision, createRevision, version. */
     private static final List<String> RECORDS =
             List.of("a z 9 2 4", "b y 8 7 2", "c x 6 5 2", "d w 4 4 1", "e w 3 3 1");
@@ -53,42 +53,43 @@ class SelectorTest {
             String expected,
             boolean more) {
         for (boolean keysOnly : new boolean[] {false, true}) {
-            Selector selector =
-                    select(new Selection(limit, order, target, minMod, maxMod, minCreate, maxCreate, keysOnly, false));
+            FilteredRecords filtered = select(
+                    new RangeFilter(limit, order, target, minMod, maxMod, minCreate, maxCreate, keysOnly, false));
             assertEquals(
-                    expected, selector.items().stream().map(SelectorTest::key).collect(Collectors.joining(" ")));
-            assertEquals(more, selector.hasMore());
-            assertEquals(5, selector.count(), "all of the range, whatever the limit and the filters");
-            assertTrue(selector.items().stream().allMatch(item -> item.record().value().length == (keysOnly ? 0 : 1)));
+                    expected,
+                    filtered.items().stream().map(FilteredRecordsTest::key).collect(Collectors.joining(" ")));
+            assertEquals(more, filtered.hasMore());
+            assertEquals(5, filtered.count(), "all of the range, whatever the limit and the filters");
+            assertTrue(filtered.items().stream().allMatch(item -> item.record().value().length == (keysOnly ? 0 : 1)));
         }
     }
 
     @Test
     void when_onlyTheNumberIsWanted_then_nothingIsKept() {
-        Selector selector = select(new Selection(2, Order.DESCENDING, Target.MOD, 4, 0, 0, 0, false, true));
-        assertEquals(List.of(), selector.items());
-        assertEquals(5, selector.count());
-        assertEquals(0, selector.bytes());
+        FilteredRecords filtered = select(new RangeFilter(2, Order.DESCENDING, Target.MOD, 4, 0, 0, 0, false, true));
+        assertEquals(List.of(), filtered.items());
+        assertEquals(5, filtered.count());
+        assertEquals(0, filtered.bytes());
     }
 
     @Test
     void when_theLimitIsReached_then_itHoldsNoMoreThanThat() {
-        Selector sorted = select(new Selection(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, 0, false, false));
-        Selector first = select(new Selection(1, Order.NONE, Target.KEY, 0, 0, 0, 0, false, false));
+        FilteredRecords sorted = select(new RangeFilter(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, 0, false, false));
+        FilteredRecords first = select(new RangeFilter(1, Order.NONE, Target.KEY, 0, 0, 0, 0, false, false));
         assertEquals(first.bytes(), sorted.bytes());
         assertEquals(Detail.RECORD, sorted.detail());
         assertEquals(Detail.COUNT, first.detail(), "the others need only be counted");
     }
 
-    private static Selector select(Selection selection) {
-        Selector selector = new Selector(selection);
+    private static FilteredRecords select(RangeFilter filter) {
+        FilteredRecords filtered = new FilteredRecords(filter);
         List<String> records = new ArrayList<>(RECORDS);
-        if (selector.isReverse()) {
+        if (filtered.isReverse()) {
             Collections.reverse(records);
         }
         for (String text : records) {
             String[] parts = text.split(" ");
-            selector.add(
+            filtered.add(
                     bytes(parts[0]),
                     new KeyRecord(
                             Long.parseLong(parts[2]),
@@ -99,7 +100,7 @@ class SelectorTest {
                             "",
                             bytes(parts[1])));
         }
-        return selector;
+        return filtered;
     }
 
     private static String key(Item item) {

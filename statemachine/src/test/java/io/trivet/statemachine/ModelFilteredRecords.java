@@ -1,8 +1,8 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.command.Selection;
-import io.trivet.statemachine.command.Selection.Order;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Order;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,21 +11,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What a {@link Selection} of the {@link Model} has: all records at once, first filtered, then sorted, then cut. */
-final class ModelSelection {
+/** What a {@link RangeFilter} of the {@link Model} has: all records at once, first filtered, then sorted, then cut. */
+final class ModelFilteredRecords {
     /** A key and its record. */
     record Entry(byte[] key, KeyRecord record) {}
 
-    private final Selection selection;
+    private final RangeFilter filter;
     private final int count;
     private final List<Entry> wanted = new ArrayList<>();
 
-    ModelSelection(Model model, KeyRange range, long revision, Selection selection) {
-        this(at(model, revision), range, selection);
+    ModelFilteredRecords(Model model, KeyRange range, long revision, RangeFilter filter) {
+        this(at(model, revision), range, filter);
     }
 
-    ModelSelection(TreeMap<byte[], KeyRecord> records, KeyRange range, Selection selection) {
-        this.selection = selection;
+    ModelFilteredRecords(TreeMap<byte[], KeyRecord> records, KeyRange range, RangeFilter filter) {
+        this.filter = filter;
         List<Entry> all = new ArrayList<>();
         records.forEach((key, record) -> {
             if (range.contains(key)) {
@@ -35,16 +35,16 @@ final class ModelSelection {
         this.count = all.size();
         for (Entry entry : all) {
             KeyRecord record = entry.record();
-            long maxMod = selection.maxModRevision() == 0 ? Long.MAX_VALUE : selection.maxModRevision();
-            long maxCreate = selection.maxCreateRevision() == 0 ? Long.MAX_VALUE : selection.maxCreateRevision();
-            if (record.modRevision() >= selection.minModRevision()
+            long maxMod = filter.maxModRevision() == 0 ? Long.MAX_VALUE : filter.maxModRevision();
+            long maxCreate = filter.maxCreateRevision() == 0 ? Long.MAX_VALUE : filter.maxCreateRevision();
+            if (record.modRevision() >= filter.minModRevision()
                     && record.modRevision() <= maxMod
-                    && record.createRevision() >= selection.minCreateRevision()
+                    && record.createRevision() >= filter.minCreateRevision()
                     && record.createRevision() <= maxCreate) {
                 wanted.add(entry);
             }
         }
-        Comparator<Entry> order = switch (selection.target()) {
+        Comparator<Entry> order = switch (filter.target()) {
             case KEY -> (one, other) -> Arrays.compareUnsigned(one.key(), other.key());
             case VERSION -> Comparator.comparing(entry -> entry.record().version());
             case CREATE -> Comparator.comparing(entry -> entry.record().createRevision());
@@ -53,8 +53,8 @@ final class ModelSelection {
                 (one, other) -> Arrays.compareUnsigned(
                         one.record().value(), other.record().value());
         };
-        wanted.sort(selection.order() == Order.DESCENDING ? order.reversed() : order);
-        if (selection.countOnly()) {
+        wanted.sort(filter.order() == Order.DESCENDING ? order.reversed() : order);
+        if (filter.countOnly()) {
             wanted.clear();
         }
     }
@@ -72,8 +72,8 @@ final class ModelSelection {
 
     List<Entry> entries() {
         return wanted.stream()
-                .limit(selection.limit() == 0 ? Long.MAX_VALUE : selection.limit())
-                .map(entry -> selection.keysOnly()
+                .limit(filter.limit() == 0 ? Long.MAX_VALUE : filter.limit())
+                .map(entry -> filter.keysOnly()
                         ? new Entry(entry.key(), entry.record().withoutValue())
                         : entry)
                 .toList();
@@ -90,6 +90,6 @@ final class ModelSelection {
     }
 
     boolean hasMore() {
-        return selection.limit() > 0 && wanted.size() > selection.limit();
+        return filter.limit() > 0 && wanted.size() > filter.limit();
     }
 }

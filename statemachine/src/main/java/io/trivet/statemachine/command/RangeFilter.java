@@ -11,7 +11,7 @@ package io.trivet.statemachine.command;
  * @param countOnly whether only the number of keys in the range is wanted
  */
 @SuppressWarnings("EnumOrdinal") // order and target are written by their order
-public record Selection(
+public record RangeFilter(
         long limit,
         Order order,
         Target target,
@@ -21,12 +21,12 @@ public record Selection(
         long maxCreateRevision,
         boolean keysOnly,
         boolean countOnly) {
-    public Selection {
+    public RangeFilter {
         Valid.counters(limit, minModRevision, maxModRevision, minCreateRevision, maxCreateRevision);
     }
 
     /** Every record, in the order of the keys. */
-    public static final Selection ALL = new Selection(0, Order.NONE, Target.KEY, 0, 0, 0, 0, false, false);
+    public static final RangeFilter ALL = new RangeFilter(0, Order.NONE, Target.KEY, 0, 0, 0, 0, false, false);
 
     /** On the wire by their order, which is etcd's. */
     public enum Order {
@@ -65,8 +65,8 @@ public record Selection(
         out.bool(keysOnly).bool(countOnly);
     }
 
-    static Selection read(ByteReader in) {
-        return new Selection(
+    static RangeFilter read(ByteReader in) {
+        return new RangeFilter(
                 in.counter(),
                 in.constant(Order.values()),
                 in.constant(Target.values()),

@@ -4,16 +4,16 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeRequest.SortOrder;
 import io.trivet.etcd.RangeRequest.SortTarget;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
-import io.trivet.statemachine.command.Selection;
-import io.trivet.statemachine.command.Selection.Order;
-import io.trivet.statemachine.command.Selection.Target;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Order;
+import io.trivet.statemachine.command.RangeFilter.Target;
 
 /** Which records a {@link RangeRequest} wants. Stateless. */
-final class Selections {
-    private Selections() {}
+final class RangeFilters {
+    private RangeFilters() {}
 
-    static Selection of(RangeRequest asked) {
-        return new Selection(
+    static RangeFilter of(RangeRequest asked) {
+        return new RangeFilter(
                 Math.max(0, asked.getLimit()),
                 order(asked.getSortOrder()),
                 target(asked.getSortTarget()),
@@ -46,12 +46,12 @@ final class Selections {
     }
 
     /** Whether a single record would be told whole, if it exists. */
-    static boolean isWholeRecord(Selection selection) {
-        return !selection.keysOnly()
-                && !selection.countOnly()
-                && selection.minModRevision() == 0
-                && selection.maxModRevision() == 0
-                && selection.minCreateRevision() == 0
-                && selection.maxCreateRevision() == 0;
+    static boolean isWholeRecord(RangeFilter filter) {
+        return !filter.keysOnly()
+                && !filter.countOnly()
+                && filter.minModRevision() == 0
+                && filter.maxModRevision() == 0
+                && filter.minCreateRevision() == 0
+                && filter.maxCreateRevision() == 0;
     }
 }

@@ -1,9 +1,9 @@
 package io.trivet.statemachine.list;
 
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.command.Selection;
-import io.trivet.statemachine.command.Selection.Order;
-import io.trivet.statemachine.command.Selection.Target;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Order;
+import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult.Entry;
@@ -17,29 +17,29 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Takes the records of a range one by one, and keeps those that a {@link Selection} wants: never more than its limit. One thread.
+ * Takes the records of a range one by one, and keeps those that a {@link RangeFilter} wants: never more than its limit. One thread.
  *
  * <p>This reads a range from a store, a page at a time:
  *
  * <pre>{@code
- * Selector selector = new Selector(selection);
+ * FilteredRecords filtered = new FilteredRecords(filter);
  * for (KeyRange rest = range; rest != null; ) {
- *     ListRequest next = selector.request(rest, revision);
+ *     ListRequest next = filtered.request(rest, revision);
  *     ListResult.Page page = (ListResult.Page) store.view(view -> view.list(next));
- *     selector.add(page);
+ *     filtered.add(page);
  *     revision = page.revision();
  *     rest = page.rest();
  * }
  * }</pre>
  */
-public final class Selector {
+public final class FilteredRecords {
     private static final int PAGE_RECORDS = 1_000;
     private static final long PAGE_BYTES = 1 << 20;
 
     /** What a record takes in memory beside its key, value and content type, about. */
     private static final long ITEM_BYTES = 200;
 
-    private final Selection selection;
+    private final RangeFilter filter;
     private final long limit;
 
     /** Whether the records do not come in the order that is wanted. */
@@ -57,31 +57,31 @@ public final class Selector {
     private boolean more;
     private long bytes;
 
-    public Selector(Selection selection) {
-        this.selection = selection;
-        this.limit = selection.limit() == 0 ? Long.MAX_VALUE : selection.limit();
-        this.isSorted = selection.target() != Target.KEY;
-        this.order = order(selection);
+    public FilteredRecords(RangeFilter filter) {
+        this.filter = filter;
+        this.limit = filter.limit() == 0 ? Long.MAX_VALUE : filter.limit();
+        this.isSorted = filter.target() != Target.KEY;
+        this.order = order(filter);
         this.kept = isSorted ? new PriorityQueue<>(order.reversed()) : new ArrayList<>();
     }
 
     /** Goes on where another one is, from which all was taken. */
-    public Selector(Selector other) {
-        this(other.selection);
+    public FilteredRecords(FilteredRecords other) {
+        this(other.filter);
         taken = other.taken;
         count = other.count;
         more = other.more;
     }
 
-    private static Comparator<Item> order(Selection selection) {
-        Comparator<Item> byTarget = switch (selection.target()) {
+    private static Comparator<Item> order(RangeFilter filter) {
+        Comparator<Item> byTarget = switch (filter.target()) {
             case KEY -> Comparator.comparing(Item::key, Arrays::compareUnsigned);
             case VERSION -> Comparator.comparingLong(item -> item.record().version());
             case CREATE -> Comparator.comparingLong(item -> item.record().createRevision());
             case MOD -> Comparator.comparingLong(item -> item.record().modRevision());
             case VALUE -> Comparator.comparing(item -> item.record().value(), Arrays::compareUnsigned);
         };
-        return (selection.order() == Order.DESCENDING ? byTarget.reversed() : byTarget)
+        return (filter.order() == Order.DESCENDING ? byTarget.reversed() : byTarget)
                 .thenComparing(Item::key, Arrays::compareUnsigned);
     }
 
@@ -92,15 +92,15 @@ public final class Selector {
 
     /** Whether the records must come against the order of their keys. */
     public boolean isReverse() {
-        return !isSorted && selection.order() == Order.DESCENDING;
+        return !isSorted && filter.order() == Order.DESCENDING;
     }
 
     /** What it needs to know of the records that come next. */
     public Detail detail() {
-        if (selection.countOnly() || (!isSorted && more)) {
+        if (filter.countOnly() || (!isSorted && more)) {
             return Detail.COUNT;
         }
-        return selection.keysOnly() && selection.target() != Target.VALUE ? Detail.WITHOUT_VALUE : Detail.RECORD;
+        return filter.keysOnly() && filter.target() != Target.VALUE ? Detail.WITHOUT_VALUE : Detail.RECORD;
     }
 
     /**
@@ -132,7 +132,7 @@ public final class Selector {
     /** Takes the next record. */
     public void add(byte[] key, KeyRecord record) {
         count++;
-        if (selection.countOnly() || !isWanted(record)) {
+        if (filter.countOnly() || !isWanted(record)) {
             return;
         }
         Item item = new Item(key, detail() == Detail.RECORD ? record : record.withoutValue());
@@ -153,8 +153,8 @@ public final class Selector {
     }
 
     private boolean isWanted(KeyRecord record) {
-        return isWithin(record.modRevision(), selection.minModRevision(), selection.maxModRevision())
-                && isWithin(record.createRevision(), selection.minCreateRevision(), selection.maxCreateRevision());
+        return isWithin(record.modRevision(), filter.minModRevision(), filter.maxModRevision())
+                && isWithin(record.createRevision(), filter.minCreateRevision(), filter.maxCreateRevision());
     }
 
     private static boolean isWithin(long revision, long min, long max) {
@@ -180,7 +180,7 @@ public final class Selector {
         if (isSorted) {
             items.sort(order);
         }
-        if (selection.keysOnly()) {
+        if (filter.keysOnly()) {
             items.replaceAll(item -> new Item(item.key(), item.record().withoutValue()));
         }
         return items;
