@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads leave new timeouts in a queue. The timer's thread moves those that are left to its heap: every 10 ms while there are
  * many, and more seldom on an idle node. Those that are cancelled later stay in the heap, without their task, until it has doubled.
+ *
+ * <p>A {@code ScheduledExecutorService} would take a lock for each deadline. A timer wheel takes none, but wakes 100 times a second
+ * even when nothing waits, which costs an idle node 0.5 % of a core.
  */
 final class DeadlineTimer {
     private static final Logger LOG = LoggerFactory.getLogger(DeadlineTimer.class);

@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many records followed the pages that were read last. Kubernetes lists page by page, all of one revision, and wants to know each time how many
- * records are left: the next page need not count them again. Thread-safe.
+ * How many records followed the pages that were read last. Kubernetes lists page by page, all of one revision, and wants to know each time
+ * how many records are left. To count them takes as long as to read them, so without this each page would cost as much as the rest of the
+ * list. Thread-safe.
  */
 final class PageCounts {
     private static final int MAX_PAGES = 1_000;

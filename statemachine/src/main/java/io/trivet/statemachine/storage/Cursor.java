@@ -7,8 +7,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks rows in the order of their keys, or against it, as they were when it was made. Begins at the first. It goes around the family's
- * {@link DeletedRanges}, and adds to them. One thread.
+ * Walks rows in the order of their keys, or against it, as they were when it was made. Begins at the first. One thread.
+ *
+ * <p>A plain {@link Scan} steps over every deleted row that RocksDB has not compacted yet, also on the apply thread, where writes wait
+ * for it. So a cursor skips the family's {@link DeletedRanges}, and adds a range where it had to pass many deleted rows.
  */
 public final class Cursor implements AutoCloseable {
     /** One that passes more deleted rows than this at once looks for a deleted range, or makes one. */

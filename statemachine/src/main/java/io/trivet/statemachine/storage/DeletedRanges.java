@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ranges of a family's keys that hold deleted rows only. RocksDB steps over each deleted row until it has compacted them, so looking at an
- * empty queue would cost as much as was ever in it. A {@link Cursor} that has passed many of them adds a range here, and the
- * cursors after it skip the range.
+ * empty queue would cost as much as was ever in it. A {@link Cursor} that has passed many of them adds their range here, and the
+ * cursors after it skip that range. RocksDB's own options for this (compacting such files early, flushing after long scans) do not help
+ * while rows come and go, because the deleted rows that cost are those in memory, up to 32 MiB of them.
  *
  * <p>A range holds for the snapshots from its sequence number on: before a row is written into it, it is cut there. Lookups may come from
  * any thread; everything else happens under the lock of the database's writes.

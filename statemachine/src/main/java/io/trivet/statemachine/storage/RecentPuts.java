@@ -7,7 +7,11 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of the rows that were written last, so that what a snapshot shows can be compared with now. Not safe for several threads. */
+/**
+ * The keys of the rows that were written last. A {@link Cursor} finds a deleted range in its snapshot, and a row may have been written
+ * there since. The database asks here before it adds the range to {@link DeletedRanges}, and ends it at the first such row, because later
+ * cursors would skip that row otherwise. Not safe for several threads.
+ */
 final class RecentPuts {
     /** What was written within some tenths of a second, or far longer when little is. */
     private static final int MAX_BYTES = 256 << 10;
