@@ -2,13 +2,8 @@ package io.trivet.server.http.message;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -17,11 +12,12 @@ import java.util.stream.Collectors;
 
 /**
  * The body of a call that takes a JSON object with certain fields, all of them strings. Strict: an unknown, missing or
- * duplicate field is an error, as the client will want to know about it.
+ * duplicate field is an error, as the client will want to know about it. Unlike {@link JsonObject} it builds no tree and
+ * stops at the first wrong field, and each of its messages shows the object that was expected.
  */
 public final class JsonFields {
     /** Numbers are refused, and not converted before. */
-    private static final JsonFactory PARSERS = JsonText.parsers(Integer.MAX_VALUE);
+    private static final JsonFactory PARSERS = JsonReader.parsers(Integer.MAX_VALUE);
 
     private final List<String> names;
     private final Map<String, byte[]> values = new HashMap<>();
@@ -37,7 +33,12 @@ public final class JsonFields {
      */
     public static JsonFields parse(byte[] body, String... names) {
         JsonFields fields = new JsonFields(List.of(names));
-        fields.read(JsonText.ofObject(body, fields::malformed));
+        JsonReader.read(body, PARSERS, fields::read, fields::malformed);
+        for (String name : names) {
+            if (!fields.values.containsKey(name)) {
+                throw fields.malformed(name, "is missing");
+            }
+        }
         return fields;
     }
 
@@ -54,25 +55,12 @@ public final class JsonFields {
         return new String(utf8(name), StandardCharsets.UTF_8);
     }
 
-    private void read(String text) {
-        try (JsonParser json = PARSERS.createParser(text)) {
-            json.nextToken();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                readField(json);
-            }
-            if (json.nextToken() != null) {
-                throw malformed("the body goes on behind the object; send one object at a time");
-            }
-        } catch (JsonProcessingException e) {
-            throw malformed(JsonMistakes.inObject(text, e));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private JsonFields read(JsonParser json) throws IOException {
+        json.nextToken();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            readField(json);
         }
-        for (String name : names) {
-            if (!values.containsKey(name)) {
-                throw malformed(name, "is missing");
-            }
-        }
+        return this;
     }
 
     private void readField(JsonParser json) throws IOException {
@@ -84,19 +72,8 @@ public final class JsonFields {
         if (token != JsonToken.VALUE_STRING) {
             throw malformed(name, "is " + kind(token) + ", not text in double quotes");
         }
-        if (values.put(name, encode(name, json.getText())) != null) {
+        if (values.put(name, JsonReader.utf8(json.getText(), what -> malformed(name, what))) != null) {
             throw malformed(name, "is given twice");
-        }
-    }
-
-    private byte[] encode(String name, String value) {
-        try {
-            ByteBuffer utf8 = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));
-            byte[] bytes = new byte[utf8.remaining()];
-            utf8.get(bytes);
-            return bytes;
-        } catch (CharacterCodingException e) {
-            throw malformed(name, "holds half of a surrogate pair, which is no character");
         }
     }
 

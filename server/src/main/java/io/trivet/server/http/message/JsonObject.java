@@ -1,15 +1,8 @@
 package io.trivet.server.http.message;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
@@ -22,9 +15,8 @@ public final class JsonObject {
     /** The time to convert a number grows with the square of its length. */
     private static final int MAX_DIGITS = 1000;
 
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonText.parsers(MAX_DIGITS))
+    private static final JsonMapper MAPPER = JsonMapper.builder(JsonReader.parsers(MAX_DIGITS))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
     private final String place;
@@ -36,25 +28,8 @@ public final class JsonObject {
     }
 
     public static JsonObject parse(byte[] body) {
-        String text = JsonText.ofObject(body, JsonObject::malformed);
-        try {
-            return new JsonObject("", MAPPER.readTree(text));
-        } catch (JsonProcessingException e) {
-            String said = String.valueOf(e.getOriginalMessage());
-            if (said.startsWith("Duplicate field")) {
-                throw malformed("a field is given twice: " + JsonMistakes.excerpt(said.substring(16)));
-            } else if (said.startsWith("Trailing token")) {
-                throw malformed("the body goes on behind the object; send one object at a time");
-            }
-            throw malformed(e instanceof StreamConstraintsException ? excess(said) : JsonMistakes.inObject(text, e));
-        }
-    }
-
-    /** @param said Jackson's message about a limit */
-    private static String excess(String said) {
-        return said.startsWith("Number")
-                ? "a number has more than " + MAX_DIGITS + " digits"
-                : "there are too many brackets in each other";
+        JsonNode fields = JsonReader.read(body, MAPPER.getFactory(), MAPPER::readTree, JsonObject::malformed);
+        return new JsonObject("", fields);
     }
 
     private static ProblemException malformed(String detail) {
@@ -136,18 +111,7 @@ public final class JsonObject {
                 throw wrong(name + "_base64", "is not base64");
             }
         }
-        return text == null ? null : utf8(name, text);
-    }
-
-    private byte[] utf8(String name, String text) {
-        try {
-            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-            byte[] bytes = new byte[encoded.remaining()];
-            encoded.get(bytes);
-            return bytes;
-        } catch (CharacterCodingException e) {
-            throw wrong(name, "holds half of a surrogate pair, which is no character");
-        }
+        return text == null ? null : JsonReader.utf8(text, what -> wrong(name, what));
     }
 
     byte[] requiredBytes(String name) {
