@@ -57,9 +57,8 @@ final class KvHandler {
                         request.key(),
                         options,
                         found -> conditions.isHeldBack(modRevision(found)),
-                        request.authorization()::isCurrent,
                         wait,
-                        request.departure(),
+                        request.waitingClient(),
                         request.executor());
         return read.thenApply(found -> got(found, conditions));
     }

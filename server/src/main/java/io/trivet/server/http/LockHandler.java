@@ -11,6 +11,7 @@ import io.trivet.server.http.message.Response;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LockService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.WaitingClient;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
@@ -48,10 +49,10 @@ final class LockHandler {
     CompletableFuture<Response> lock(Request request) {
         byte[] key = request.key();
         LockJson asked = LockJson.parse(request);
-        CompletableFuture<Void> departure = request.departure();
+        WaitingClient client = request.waitingClient();
         LockService.Request wanted = wanted(request, key, asked);
         request.authorization().require(Access.WRITE, KeyRange.ofKey(key));
-        return locks.lock(wanted, asked.patience(), request.timeout(), departure, request.executor())
+        return locks.lock(wanted, asked.patience(), request.timeout(), client, request.executor())
                 .thenApply(ended -> {
                     Map<String, String> headers = new LinkedHashMap<>();
                     Outcome outcome = requireDone(ended, headers);
@@ -71,7 +72,6 @@ final class LockHandler {
                 key,
                 wanted.ticket(),
                 idempotencyKey != null,
-                request.authorization()::isCurrent,
                 waits -> writes.write(request, new Command.Lock(key, wanted, waits), idempotencyKey, null));
     }
 

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +56,8 @@ public final class LockService implements AutoCloseable {
      *
      * @param ticket as in {@link io.trivet.statemachine.command.LockRequest}
      * @param isRepeatable whether the client may come back for the lock, should it miss the answer
-     * @param allowed whether the client may still have it; asked again and again, on any thread
      */
-    public record Request(byte[] key, byte[] ticket, boolean isRepeatable, BooleanSupplier allowed, Asking asking) {}
+    public record Request(byte[] key, byte[] ticket, boolean isRepeatable, Asking asking) {}
 
     /** Asks the log for a lock. */
     @FunctionalInterface
@@ -105,18 +103,17 @@ public final class LockService implements AutoCloseable {
      *
      * @param patience how long to wait for it
      * @param timeout how long the release of a lock may last whose client has left
-     * @param departure completes when the client has left, which ends the wait
      * @return the outcome; {@link Outcome.LockHeld} when another client still has the lock
      */
     public CompletableFuture<Outcome> lock(
-            Request request, Duration patience, Duration timeout, CompletableFuture<Void> departure, Executor thread) {
+            Request request, Duration patience, Duration timeout, WaitingClient client, Executor thread) {
         if (patience.isZero()) {
             return request.asking()
                     .ask(false)
-                    .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, departure, thread));
+                    .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
         }
-        return waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), departure, thread))
-                .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, departure, thread));
+        return waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), client, thread))
+                .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
     }
 
     private void keepWaiting() {
@@ -155,14 +152,14 @@ public final class LockService implements AutoCloseable {
         private final Request request;
         private boolean hasPlace;
 
-        WaitingLock(Request request, Deadline end, CompletableFuture<Void> departure, Executor thread) {
-            super(handovers, ByteBuffer.wrap(request.ticket()), request.allowed(), end, departure, thread);
+        WaitingLock(Request request, Deadline end, WaitingClient client, Executor thread) {
+            super(handovers, ByteBuffer.wrap(request.ticket()), end, client, thread);
             this.request = request;
         }
 
         @Override
         void attempt() {
-            if (departure.isDone()) { // it is passed over as soon as the log hears no more of it
+            if (client.hasLeft()) { // it is passed over as soon as the log hears no more of it
                 end(null, unavailable(Cause.STOPPING, "the client has left"));
                 return;
             }
@@ -194,8 +191,8 @@ public final class LockService implements AutoCloseable {
      * connection still reads the answer: the lock is lost.
      */
     private Outcome releaseUnwanted(
-            Request request, Outcome outcome, Duration timeout, CompletableFuture<Void> departure, Executor thread) {
-        if (outcome instanceof Outcome.Locked locked && departure.isDone() && !request.isRepeatable()) {
+            Request request, Outcome outcome, Duration timeout, WaitingClient client, Executor thread) {
+        if (outcome instanceof Outcome.Locked locked && client.hasLeft() && !request.isRepeatable()) {
             Command unlock = unlock(request.key(), locked.fencingToken());
             keys.write(new Write(unlock, TokenVersion.ofRoot(store.level()), null, null), timeout, thread);
             return new Outcome.NotPossible(locked.revision(), Outcome.Reason.LOCK_LOST, 0);

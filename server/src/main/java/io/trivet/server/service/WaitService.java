@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -43,20 +42,17 @@ public final class WaitService implements AutoCloseable {
      * Reads a key as {@link KeyValueService#read} does, but not before the answer is one that the caller wants.
      *
      * @param unwanted what is held back; asked on any thread
-     * @param allowed whether the client may still read; asked again and again, on any thread
      * @param patience how long; then it is read once more, and that is the answer
-     * @param departure completes when the client has left, which ends the wait
      */
     public CompletableFuture<KvRead> read(
             byte[] key,
             ReadOptions options,
             Predicate<KvRead> unwanted,
-            BooleanSupplier allowed,
             Duration patience,
-            CompletableFuture<Void> departure,
+            WaitingClient client,
             Executor thread) {
         Deadline end = Deadline.after(patience, scheduler);
-        return waiting.begin(new WaitingRead(key, options, unwanted, allowed, end, departure, thread));
+        return waiting.begin(new WaitingRead(key, options, unwanted, end, client, thread));
     }
 
     /** One read that is held back. */
@@ -69,11 +65,10 @@ public final class WaitService implements AutoCloseable {
                 byte[] key,
                 ReadOptions options,
                 Predicate<KvRead> unwanted,
-                BooleanSupplier allowed,
                 Deadline end,
-                CompletableFuture<Void> departure,
+                WaitingClient client,
                 Executor thread) {
-            super(changes, ByteBuffer.wrap(key), allowed, end, departure, thread);
+            super(changes, ByteBuffer.wrap(key), end, client, thread);
             this.key = key;
             this.options = options;
             this.unwanted = unwanted;
@@ -82,7 +77,7 @@ public final class WaitService implements AutoCloseable {
         @Override
         void attempt() {
             keys.read(key, options, thread).whenComplete((read, failure) -> {
-                if (read != null && !end.hasPassed() && !departure.isDone() && unwanted.test(read)) {
+                if (read != null && !end.hasPassed() && !client.hasLeft() && unwanted.test(read)) {
                     awaitChange(end);
                 } else {
                     end(read, failure);

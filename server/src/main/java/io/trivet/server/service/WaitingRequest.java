@@ -7,7 +7,6 @@ import io.trivet.server.failure.FailureException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +17,11 @@ abstract class WaitingRequest<T> {
     /** When the request is answered with what there is then. */
     final Deadline end;
 
-    /** Completes when the client has left, which wakes the request. */
-    final CompletableFuture<Void> departure;
-
+    final WaitingClient client;
     final Executor thread;
 
     private final KeyWaiters changes;
     private final ByteBuffer key;
-    private final BooleanSupplier allowed;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
     private final Runnable wake = this::wake;
     private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
@@ -34,20 +30,12 @@ abstract class WaitingRequest<T> {
     /**
      * @param changes wakes the request
      * @param key whose changes do, as {@code changes} names it
-     * @param allowed whether the client may still have the answer; asked again and again, on any thread
      */
-    WaitingRequest(
-            KeyWaiters changes,
-            ByteBuffer key,
-            BooleanSupplier allowed,
-            Deadline end,
-            CompletableFuture<Void> departure,
-            Executor thread) {
+    WaitingRequest(KeyWaiters changes, ByteBuffer key, Deadline end, WaitingClient client, Executor thread) {
         this.changes = changes;
         this.key = key;
-        this.allowed = allowed;
         this.end = end;
-        this.departure = departure;
+        this.client = client;
         this.thread = thread;
     }
 
@@ -56,7 +44,7 @@ abstract class WaitingRequest<T> {
 
     final CompletableFuture<T> begin() {
         run();
-        departure.thenRun(wake);
+        client.departure().thenRun(wake);
         return answer;
     }
 
@@ -65,7 +53,7 @@ abstract class WaitingRequest<T> {
         changes.add(key, wake); // before the try, so that no change is missed
         if (isStopping) {
             end(null, unavailable(Cause.STOPPING, "this node is shutting down; ask another"));
-        } else if (!allowed.getAsBoolean()) {
+        } else if (!client.isAllowed()) {
             end(null, FailureException.tokenEnded());
         } else {
             attempt();
@@ -78,7 +66,7 @@ abstract class WaitingRequest<T> {
 
     /** Wakes the request if its client may not have the answer any more. */
     final void checkAllowed() {
-        if (!allowed.getAsBoolean()) {
+        if (!client.isAllowed()) {
             wake();
         }
     }

@@ -42,10 +42,13 @@ class LockServiceTest {
                         KEY,
                         TICKET,
                         false,
-                        () -> true,
                         waits -> committed.thenApply(now -> log.apply(List.of(new Command.Lock(KEY, wanted, waits)))));
                 CompletableFuture<Outcome> answer = locks.lock(
-                        request, Duration.ofSeconds(waitSeconds), Duration.ofSeconds(5), departure, Runnable::run);
+                        request,
+                        Duration.ofSeconds(waitSeconds),
+                        Duration.ofSeconds(5),
+                        new WaitingClient(departure, () -> true),
+                        Runnable::run);
                 if (hasLeft) {
                     departure.complete(null);
                 }

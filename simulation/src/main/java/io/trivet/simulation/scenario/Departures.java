@@ -1,6 +1,7 @@
 package io.trivet.simulation.scenario;
 
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
@@ -73,9 +74,8 @@ public final class Departures implements Scenario {
                 KEY,
                 ticket,
                 false,
-                () -> true,
                 waits -> node.keys().write(new Write(new Command.Lock(KEY, wanted, waits)), TIMEOUT, node.client()));
-        return node.locks().lock(request, patience, TIMEOUT, departure, node.client());
+        return node.locks().lock(request, patience, TIMEOUT, new WaitingClient(departure, () -> true), node.client());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.trivet.simulation.scenario;
 
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import io.trivet.statemachine.command.Command;
@@ -53,7 +54,6 @@ public final class Locks implements Scenario {
                                                 key,
                                                 ticket,
                                                 true,
-                                                () -> true,
                                                 waits -> node.keys()
                                                         .write(
                                                                 new Write(
@@ -65,7 +65,7 @@ public final class Locks implements Scenario {
                                                                 node.client())),
                                         patience,
                                         TIMEOUT,
-                                        new CompletableFuture<>(),
+                                        new WaitingClient(new CompletableFuture<>(), () -> true),
                                         node.client()))
                 .thenAccept(answer -> {
                     Outcome outcome = answer instanceof Outcome.Replayed replayed ? replayed.before() : answer;

@@ -2,6 +2,7 @@ package io.trivet.simulation.scenario;
 
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import io.trivet.statemachine.command.Command;
@@ -55,9 +56,8 @@ public final class Waits implements Scenario {
                             BYTES,
                             ReadOptions.linearizable(Duration.ofSeconds(1)),
                             read -> revision(read.record()) <= known,
-                            () -> true,
                             patience,
-                            new CompletableFuture<>(),
+                            new WaitingClient(new CompletableFuture<>(), () -> true),
                             at.client());
         });
     }

@@ -11,6 +11,7 @@ import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.WaitingClient;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Comparison.Field;
@@ -90,10 +91,10 @@ final class KeyQueue {
      * @param value of its record
      */
     CompletableFuture<QueueEntry> awaitTurn(Request request, ByteString name, long lease, byte[] value) {
-        CompletableFuture<Void> departure = request.departure();
+        WaitingClient client = request.waitingClient();
         return leaseOrNew(request, lease)
                 .thenCompose(id -> join(request, name.toByteArray(), id, value))
-                .thenCompose(entry -> awaitTurn(request, entry, departure)
+                .thenCompose(entry -> awaitTurn(request, entry, client)
                         .exceptionallyCompose(failure -> giveUp(request, entry, failure)));
     }
 
@@ -134,54 +135,50 @@ final class KeyQueue {
         });
     }
 
-    private CompletableFuture<QueueEntry> awaitTurn(
-            Request request, QueueEntry entry, CompletableFuture<Void> departure) {
-        if (departure.isDone()) {
+    private CompletableFuture<QueueEntry> awaitTurn(Request request, QueueEntry entry, WaitingClient client) {
+        if (client.hasLeft()) {
             return CompletableFuture.failedFuture(EtcdErrors.CANCELLED.exception());
         }
         RangeFilter before =
                 new RangeFilter(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, entry.createRevision() - 1, true, false);
-        return answered(() -> lists.select(keys(entry.name()), before, fresh(request), request.executor()), departure)
+        return answered(() -> lists.select(keys(entry.name()), before, fresh(request), request.executor()), client)
                 .thenCompose(found -> found.items().isEmpty()
-                        ? requireOwn(request, entry, departure)
-                        : awaitEnd(request, found.items().get(0), departure)
-                                .thenCompose(ended -> awaitTurn(request, entry.after(ended.revision()), departure)));
+                        ? requireOwn(request, entry, client)
+                        : awaitEnd(request, found.items().get(0), client)
+                                .thenCompose(ended -> awaitTurn(request, entry.after(ended.revision()), client)));
     }
 
     /**
      * Asks again for as long as the cluster has no leader: a client that waits for its turn keeps its place, and would only
      * have to queue again.
      */
-    private <T> CompletableFuture<T> answered(
-            Supplier<CompletableFuture<T>> question, CompletableFuture<Void> departure) {
+    private <T> CompletableFuture<T> answered(Supplier<CompletableFuture<T>> question, WaitingClient client) {
         return question.get().exceptionallyCompose(failure -> {
-            if (departure.isDone() || !FailureException.isForLackOfLeader(failure)) {
+            if (client.hasLeft() || !FailureException.isForLackOfLeader(failure)) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<Void> pause = new CompletableFuture<>();
             scheduler.at(scheduler.nanoTime() + RETRY.toNanos(), () -> pause.complete(null));
-            return pause.thenCompose(over -> answered(question, departure));
+            return pause.thenCompose(over -> answered(question, client));
         });
     }
 
     /** Completes when the record before is gone, or the client is. This node hears of it without a leader too. */
-    private CompletableFuture<KvRead> awaitEnd(Request request, Item before, CompletableFuture<Void> departure) {
+    private CompletableFuture<KvRead> awaitEnd(Request request, Item before, WaitingClient client) {
         long created = before.record().createRevision();
         return waits.read(
                 before.key(),
                 new ReadOptions(Consistency.STALE, null, 0, 0, request.limits().maxTimeout()),
                 found -> found.record() != null && found.record().createRevision() == created,
-                request.authorization()::isCurrent,
                 LONGEST_WAIT,
-                departure,
+                client,
                 request.executor());
     }
 
     /** The lease may have ended while it waited. */
-    private CompletableFuture<QueueEntry> requireOwn(
-            Request request, QueueEntry entry, CompletableFuture<Void> departure) {
+    private CompletableFuture<QueueEntry> requireOwn(Request request, QueueEntry entry, WaitingClient client) {
         KeyRange own = KeyRange.ofKey(entry.key());
-        return answered(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), departure)
+        return answered(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), client)
                 .thenApply(found -> {
                     boolean isThere = !found.items().isEmpty()
                             && found.items().get(0).record().createRevision() == entry.createRevision();

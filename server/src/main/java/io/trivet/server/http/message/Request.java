@@ -6,6 +6,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.WaitingClient;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
@@ -235,12 +236,12 @@ public final class Request {
         return revision("token", text);
     }
 
-    /** Completes if the client leaves before it has its answer. */
-    public CompletableFuture<Void> departure() {
+    /** The client of a request that may wait. From this call on it is noticed when the client leaves before it has its answer. */
+    public WaitingClient waitingClient() {
         expectToLast(exchange);
         CompletableFuture<Void> departure = new CompletableFuture<>();
         departures.accept(exchange, () -> departure.complete(null));
-        return departure;
+        return new WaitingClient(departure, authorization::isCurrent);
     }
 
     /** The client has asked for an answer that takes its time. */
