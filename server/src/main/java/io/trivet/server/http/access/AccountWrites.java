@@ -6,6 +6,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
@@ -98,7 +99,7 @@ public final class AccountWrites {
         if (outcome instanceof Outcome.NotPossible notPossible && notPossible.reason() == Reason.ACCOUNTS_CHANGED) {
             return true;
         }
-        ClientWrites.done(outcome);
+        ErrorAnswers.requirePossible(outcome);
         return false;
     }
 }

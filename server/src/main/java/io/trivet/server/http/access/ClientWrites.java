@@ -2,8 +2,6 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.CommandAccess;
-import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.LockGuard;
 import io.trivet.server.http.message.Request;
@@ -17,7 +15,6 @@ import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -66,17 +63,6 @@ public final class ClientWrites {
                     authorization.requireCurrent();
                     return outcome;
                 });
-    }
-
-    /** Returns an outcome, or throws what the write could not do. */
-    public static Outcome done(Outcome outcome) {
-        if (outcome instanceof Outcome.NotPossible notPossible) {
-            if (notPossible.reason() == Outcome.Reason.TOKEN_CHANGED) {
-                throw FailureException.tokenEnded();
-            }
-            throw ErrorAnswers.notPossible(notPossible, Map.of());
-        }
-        return outcome;
     }
 
     /** Runs the call if the token permits the write. */

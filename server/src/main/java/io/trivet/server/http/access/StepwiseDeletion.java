@@ -4,6 +4,7 @@ import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.statemachine.command.Command;
@@ -114,7 +115,7 @@ public final class StepwiseDeletion {
         return write(runs).thenAccept(outcome -> {
             if (isTooLarge(outcome) && page.entries().size() > 1) {
                 step(rest, fewer);
-            } else if (count((Outcome.Transacted) ClientWrites.done(outcome))) {
+            } else if (count((Outcome.Transacted) ErrorAnswers.requirePossible(outcome))) {
                 step(behind, more);
             } else {
                 step(rest.from(runs.get(0).start()), fewer);
@@ -151,7 +152,7 @@ public final class StepwiseDeletion {
             return services.keys()
                     .write(new Write(step, authorization.token(), once, null), now.timeout(), now.executor())
                     .thenApply(outcome -> outcome instanceof Outcome.Replayed replayed ? replayed.before() : outcome)
-                    .thenApply(outcome -> isTooLarge(outcome) ? outcome : ClientWrites.done(outcome));
+                    .thenApply(outcome -> isTooLarge(outcome) ? outcome : ErrorAnswers.requirePossible(outcome));
         }));
     }
 

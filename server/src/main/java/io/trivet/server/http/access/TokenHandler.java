@@ -6,6 +6,7 @@ import io.trivet.server.auth.Authenticator;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.Secrets;
 import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -20,6 +21,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -103,7 +105,8 @@ public final class TokenHandler {
         Authorization authorization = request.authorization();
         Write write = new Write(command, authorization.token(), null, null);
         authorization.require(write);
-        return keys.write(write, request.timeout(), request.executor()).thenApply(TokenJson::done);
+        return keys.write(write, request.timeout(), request.executor())
+                .thenApply(outcome -> Idempotency.requireDone(outcome, new LinkedHashMap<>()));
     }
 
     public CompletableFuture<Response> get(Request request) {

@@ -1,6 +1,7 @@
 package io.trivet.server.http.etcd;
 
 import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.statemachine.command.Command;
@@ -25,12 +26,13 @@ final class EtcdWrites {
     /** Has a command applied. What it could not do is a failure. */
     CompletableFuture<Outcome> write(Request request, Command command) {
         request.setSubjects(() -> subjects(command));
-        return writes.write(request, command, null, null).thenApply(ClientWrites::done);
+        return writes.write(request, command, null, null).thenApply(ErrorAnswers::requirePossible);
     }
 
     /** The same for a transaction, which need not change anything. */
     CompletableFuture<Outcome.Transacted> transact(Request request, Command.Transaction transaction) {
-        return outcome(request, transaction).thenApply(ended -> (Outcome.Transacted) ClientWrites.done(ended));
+        return outcome(request, transaction)
+                .thenApply(ended -> (Outcome.Transacted) ErrorAnswers.requirePossible(ended));
     }
 
     /** The same, but what it could not do is an outcome. */

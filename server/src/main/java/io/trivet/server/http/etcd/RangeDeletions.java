@@ -3,9 +3,9 @@ package io.trivet.server.http.etcd;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.StepwiseDeletion;
+import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
@@ -47,7 +47,7 @@ final class RangeDeletions {
     }
 
     private static Outcome.RecordsDeleted atOnce(Outcome outcome) {
-        Outcome.Transacted done = (Outcome.Transacted) ClientWrites.done(outcome);
+        Outcome.Transacted done = (Outcome.Transacted) ErrorAnswers.requirePossible(outcome);
         return new Outcome.RecordsDeleted(
                 done.revision(), ((OperationResult.Deleted) done.results().get(0)).count());
     }

@@ -127,9 +127,19 @@ public final class ErrorAnswers {
         return new Problem(status, "lock_lost", "The lock is lost", "the lock is not held with this token");
     }
 
-    /** A write that is not possible in the current state. */
-    public static ProblemException notPossible(Outcome.NotPossible notPossible, Map<String, String> headers) {
-        return new ProblemException(notPossible(notPossible), headers);
+    /** Returns an outcome, or throws if the write was not possible in the current state. */
+    public static Outcome requirePossible(Outcome outcome) {
+        return requirePossible(outcome, Map.of());
+    }
+
+    /** The same with headers for the error, unless the token has ended. */
+    static Outcome requirePossible(Outcome outcome, Map<String, String> headers) {
+        if (outcome instanceof Outcome.NotPossible notPossible) {
+            throw notPossible.reason() == Outcome.Reason.TOKEN_CHANGED
+                    ? FailureException.tokenEnded()
+                    : new ProblemException(notPossible(notPossible), headers);
+        }
+        return outcome;
     }
 
     private static Problem notPossible(Outcome.NotPossible notPossible) {

@@ -1,6 +1,5 @@
 package io.trivet.server.http.message;
 
-import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
@@ -59,18 +58,13 @@ public final class Idempotency {
         Outcome outcome = unwrapped(ended, headers);
         if (outcome instanceof Outcome.KeyReused) {
             throw ErrorAnswers.keyReused(headers);
-        } else if (outcome instanceof Outcome.NotPossible notPossible) {
-            throw ErrorAnswers.notPossible(notPossible, headers);
         }
-        return outcome;
+        return ErrorAnswers.requirePossible(outcome, headers);
     }
 
     /** The same, whatever it is. */
     public static Outcome unwrapped(Outcome ended, Map<String, String> headers) {
         Outcome outcome = ended;
-        if (ended instanceof Outcome.NotPossible notPossible && notPossible.reason() == Outcome.Reason.TOKEN_CHANGED) {
-            throw FailureException.tokenEnded();
-        }
         if (ended instanceof Outcome.Replayed replayed) {
             headers.put("Idempotency-Replayed", "true");
             outcome = replayed.before();

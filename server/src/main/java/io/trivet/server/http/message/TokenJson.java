@@ -7,9 +7,7 @@ import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
-import io.trivet.statemachine.outcome.Outcome;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 
@@ -117,10 +115,5 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
             }
         }
         return json;
-    }
-
-    /** The outcome of a change of tokens, if it was done. */
-    public static Outcome done(Outcome ended) {
-        return Idempotency.requireDone(ended, new LinkedHashMap<>());
     }
 }
