@@ -9,6 +9,7 @@ import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.WatchFormat;
+import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
@@ -28,7 +29,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/watch}: changes as they come. */
@@ -44,14 +44,14 @@ final class WatchHandler {
     private static final Duration MAX_PROGRESS_INTERVAL = Duration.ofSeconds(8);
 
     private final WatchService watches;
-    private final LongSupplier clusterMillis;
+    private final KeyValueService keys;
     private final AnswerLimits limits;
     private final Duration progressInterval;
 
     /** @param idleTimeout how long connections may be silent */
     WatchHandler(Services services, Duration idleTimeout) {
         this.watches = services.watches();
-        this.clusterMillis = services.keys()::clusterMillis;
+        this.keys = services.keys();
         this.limits = new AnswerLimits(services.scheduler(), UNREAD_BYTES, idleTimeout);
         Duration half = idleTimeout.dividedBy(2);
         this.progressInterval = half.compareTo(MAX_PROGRESS_INTERVAL) < 0 ? half : MAX_PROGRESS_INTERVAL;
@@ -61,10 +61,7 @@ final class WatchHandler {
         Parameters parameters = request.parameters();
         boolean lines = ListHandler.acceptsLines(request);
         WatchFormat format = new WatchFormat(
-                !lines,
-                ListHandler.flag(parameters, "previous"),
-                !ListHandler.flag(parameters, "keys_only"),
-                clusterMillis);
+                !lines, ListHandler.flag(parameters, "previous"), !ListHandler.flag(parameters, "keys_only"), keys);
         long limit = ListHandler.limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE);
         WatchRequest asked = new WatchRequest(
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));

@@ -1,21 +1,20 @@
 package io.trivet.server.http.etcd;
 
 import io.trivet.etcd.ResponseHeader;
+import io.trivet.server.service.ClusterService;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 
 /** Makes the header that each answer of etcd's API has. Thread-safe. */
 final class AnswerHeaders {
     private final long clusterId;
     private final long memberId;
-    private final LongSupplier term;
+    private final ClusterService cluster;
 
-    /** @param term the latest Raft term that this node knows */
-    AnswerHeaders(String clusterId, String nodeId, LongSupplier term) {
-        this.clusterId = number(clusterId);
-        this.memberId = memberId(clusterId, nodeId);
-        this.term = term;
+    AnswerHeaders(ClusterService cluster) {
+        this.clusterId = number(cluster.clusterId());
+        this.memberId = memberId(cluster.clusterId(), cluster.nodeId());
+        this.cluster = cluster;
     }
 
     /** The number by which etcd's clients know a member. */
@@ -27,13 +26,18 @@ final class AnswerHeaders {
         return UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     }
 
+    /** With the revision that this node has now, for an answer that is not about records. */
+    ResponseHeader now() {
+        return at(cluster.own().revision());
+    }
+
     /** @param revision that of the write, or of the state that was read: never one taken afterwards */
     ResponseHeader at(long revision) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
                 .setMemberId(memberId)
                 .setRevision(revision)
-                .setRaftTerm(term.getAsLong())
+                .setRaftTerm(cluster.term())
                 .build();
     }
 }

@@ -8,7 +8,6 @@ import io.trivet.etcd.AuthStatusRequest;
 import io.trivet.etcd.AuthStatusResponse;
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.AuthenticateResponse;
-import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.http.access.AccountWrites;
 import io.trivet.server.http.access.Rule;
@@ -20,7 +19,6 @@ import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
-import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -41,14 +39,12 @@ final class AuthCalls {
     private final Authenticator authenticator;
     private final TokenService tokens;
     private final AccountWrites accounts;
-    private final ClusterService cluster;
     private final AnswerHeaders headers;
 
     AuthCalls(Services services, Authenticator authenticator, AnswerHeaders headers) {
         this.authenticator = authenticator;
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
-        this.cluster = services.cluster();
         this.headers = headers;
     }
 
@@ -66,25 +62,21 @@ final class AuthCalls {
                 AuthEnableRequest.getDefaultInstance(),
                 (request, asked) -> accounts.change(request, AuthCalls::enable)
                         .thenApply(done -> AuthEnableResponse.newBuilder()
-                                .setHeader(header())
+                                .setHeader(headers.now())
                                 .build()));
         methods.add(
                 signature("AuthDisable", "disable", Rule.ADMIN, true),
                 AuthDisableRequest.getDefaultInstance(),
                 (request, asked) -> accounts.change(request, this::disable)
                         .thenApply(done -> AuthDisableResponse.newBuilder()
-                                .setHeader(header())
+                                .setHeader(headers.now())
                                 .build()));
-        new UserCalls(authenticator.passwords(), tokens, accounts, this::header).addTo(methods);
-        new RoleCalls(tokens, accounts, this::header).addTo(methods);
+        new UserCalls(authenticator.passwords(), tokens, accounts, headers).addTo(methods);
+        new RoleCalls(tokens, accounts, headers).addTo(methods);
     }
 
     private static Signature signature(String name, String path, Rule rule, boolean isWrite) {
         return new Signature(SERVICE + name, List.of("/v3/auth/" + path), rule, isWrite, EtcdApi.REST);
-    }
-
-    private ResponseHeader header() {
-        return headers.at(cluster.own().revision());
     }
 
     private static @Nullable AccountChange enable(Accounts all) {
@@ -131,7 +123,7 @@ final class AuthCalls {
                             request.executor());
                 })
                 .thenApply(secret -> AuthenticateResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.now())
                         .setToken(secret)
                         .build())
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(EtcdErrors.login(failure)));
@@ -141,7 +133,7 @@ final class AuthCalls {
         return authenticator
                 .isOnNow(request.executor())
                 .thenApply(isOn -> AuthStatusResponse.newBuilder()
-                        .setHeader(header())
+                        .setHeader(headers.now())
                         .setEnabled(isOn)
                         .setAuthRevision(tokens.known().revision())
                         .build());

@@ -75,8 +75,7 @@ final class ClusterCalls {
     }
 
     private CompletableFuture<MemberListResponse> members(Request request, MemberListRequest asked) {
-        MemberListResponse.Builder answer = MemberListResponse.newBuilder()
-                .setHeader(headers.at(cluster.own().revision()));
+        MemberListResponse.Builder answer = MemberListResponse.newBuilder().setHeader(headers.now());
         String scheme = request.isEncrypted() ? "https://" : "http://";
         for (Member member : cluster.members()) {
             answer.addMembers(io.trivet.etcd.Member.newBuilder()
@@ -120,9 +119,8 @@ final class ClusterCalls {
             throw EtcdErrors.ALARMS_ARE_AUTOMATIC.exception();
         }
         if (asked.getAction() != AlarmAction.GET) {
-            return CompletableFuture.completedFuture(AlarmResponse.newBuilder()
-                    .setHeader(headers.at(cluster.own().revision()))
-                    .build());
+            return CompletableFuture.completedFuture(
+                    AlarmResponse.newBuilder().setHeader(headers.now()).build());
         }
         return cluster.status().thenApply(status -> {
             AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(headers.at(status.revision()));
@@ -144,9 +142,8 @@ final class ClusterCalls {
                 .findFirst()
                 .orElseThrow(EtcdErrors.BAD_TRANSFEREE::exception);
         return cluster.transferLeadership(to, request.timeout())
-                .thenApply(done -> MoveLeaderResponse.newBuilder()
-                        .setHeader(headers.at(cluster.own().revision()))
-                        .build());
+                .thenApply(done ->
+                        MoveLeaderResponse.newBuilder().setHeader(headers.now()).build());
     }
 
     private CompletableFuture<HealthCheckResponse> health(Request request, HealthCheckRequest asked) {

@@ -18,7 +18,6 @@ import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.websocket.WebSocketHandshake;
 import io.trivet.server.service.ClusterService;
-import io.trivet.statemachine.command.Level;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderMap;
@@ -52,9 +51,8 @@ public final class EtcdApi {
     public static List<EtcdMethod> methods(
             Services services, Authenticator authenticator, CallMetrics metrics, NodeConfig config) {
         ClusterService cluster = services.cluster();
-        EtcdWrites writes = new EtcdWrites(
-                new ClientWrites(services.keys(), services.leases()), () -> cluster.hasLevel(Level.FOURTH_RELEASE));
-        AnswerHeaders headers = new AnswerHeaders(cluster.clusterId(), cluster.nodeId(), cluster::term);
+        EtcdWrites writes = new EtcdWrites(new ClientWrites(services.keys(), services.leases()), cluster);
+        AnswerHeaders headers = new AnswerHeaders(cluster);
         EtcdMethods methods = new EtcdMethods(
                 new AnswerLimits(
                         services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()),

@@ -4,23 +4,23 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
+import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** The writes of etcd's API, which knows neither idempotency keys nor locks that guard a write. Thread-safe. */
 final class EtcdWrites {
     private final ClientWrites writes;
-    private final BooleanSupplier knowsAnswers;
+    private final ClusterService cluster;
 
-    /** @param knowsAnswers whether all members understand how a transaction is answered; before that, answers are smaller */
-    EtcdWrites(ClientWrites writes, BooleanSupplier knowsAnswers) {
+    EtcdWrites(ClientWrites writes, ClusterService cluster) {
         this.writes = writes;
-        this.knowsAnswers = knowsAnswers;
+        this.cluster = cluster;
     }
 
     /** Has a command applied. What it could not do is a failure. */
@@ -41,7 +41,8 @@ final class EtcdWrites {
         if (!transaction.isWrite()) {
             return writes.transact(request, transaction.inProtobuf());
         }
-        Command.Transaction whole = knowsAnswers.getAsBoolean() ? transaction.inProtobuf() : transaction;
+        // Below this level not all members understand how a transaction is answered, and answers are smaller.
+        Command.Transaction whole = cluster.hasLevel(Level.FOURTH_RELEASE) ? transaction.inProtobuf() : transaction;
         Command.Transaction silent = whole.withoutElse();
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
         return readsOtherwise && !whole.sharesEntry() && silent.isWrite() && silent.sharesEntry()

@@ -13,7 +13,6 @@ import io.trivet.etcd.AuthRoleListRequest;
 import io.trivet.etcd.AuthRoleListResponse;
 import io.trivet.etcd.AuthRoleRevokePermissionRequest;
 import io.trivet.etcd.AuthRoleRevokePermissionResponse;
-import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.http.access.AccountWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
@@ -37,7 +36,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The roles of {@code etcdserverpb.Auth}. */
@@ -47,12 +45,12 @@ final class RoleCalls {
 
     private final TokenService tokens;
     private final AccountWrites accounts;
-    private final Supplier<ResponseHeader> header;
+    private final AnswerHeaders headers;
 
-    RoleCalls(TokenService tokens, AccountWrites accounts, Supplier<ResponseHeader> header) {
+    RoleCalls(TokenService tokens, AccountWrites accounts, AnswerHeaders headers) {
         this.tokens = tokens;
         this.accounts = accounts;
-        this.header = header;
+        this.headers = headers;
     }
 
     void addTo(EtcdMethods methods) {
@@ -61,7 +59,7 @@ final class RoleCalls {
                 AuthRoleAddRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), all -> added(all, asked.getName()))
                         .thenApply(done -> AuthRoleAddResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
         methods.add(
                 signature("RoleGet", "get", Rule.IN_HANDLER, false),
@@ -74,21 +72,21 @@ final class RoleCalls {
                 AuthRoleDeleteRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getRole(), all -> deletion(all, asked.getRole()))
                         .thenApply(done -> AuthRoleDeleteResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
         methods.add(
                 signature("RoleGrantPermission", "grant", Rule.ADMIN, true),
                 AuthRoleGrantPermissionRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), all -> granted(all, asked))
                         .thenApply(done -> AuthRoleGrantPermissionResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
         methods.add(
                 signature("RoleRevokePermission", "revoke", Rule.ADMIN, true),
                 AuthRoleRevokePermissionRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getRole(), all -> revoked(all, asked))
                         .thenApply(done -> AuthRoleRevokePermissionResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
     }
 
@@ -189,7 +187,7 @@ final class RoleCalls {
             List<Permission> allow =
                     role.name().equals(Role.ROOT) ? List.of(new Permission(Access.WRITE, KeyRange.ALL)) : role.allow();
             return AuthRoleGetResponse.newBuilder()
-                    .setHeader(header.get())
+                    .setHeader(headers.now())
                     .addAllPerm(allow.stream().map(RoleCalls::message).toList())
                     .build();
         });
@@ -219,7 +217,7 @@ final class RoleCalls {
     private CompletableFuture<AuthRoleListResponse> list(Request request, AuthRoleListRequest asked) {
         return tokens.latest(request.timeout(), request.executor())
                 .thenApply(all -> AuthRoleListResponse.newBuilder()
-                        .setHeader(header.get())
+                        .setHeader(headers.now())
                         .addAllRoles(all.roles().keySet())
                         .build());
     }

@@ -14,7 +14,6 @@ import io.trivet.etcd.AuthUserListRequest;
 import io.trivet.etcd.AuthUserListResponse;
 import io.trivet.etcd.AuthUserRevokeRoleRequest;
 import io.trivet.etcd.AuthUserRevokeRoleResponse;
-import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.auth.Passwords;
 import io.trivet.server.auth.Secrets;
 import io.trivet.server.http.access.AccountWrites;
@@ -38,7 +37,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The users of {@code etcdserverpb.Auth}. */
@@ -46,13 +44,13 @@ final class UserCalls {
     private final Passwords passwords;
     private final TokenService tokens;
     private final AccountWrites accounts;
-    private final Supplier<ResponseHeader> header;
+    private final AnswerHeaders headers;
 
-    UserCalls(Passwords passwords, TokenService tokens, AccountWrites accounts, Supplier<ResponseHeader> header) {
+    UserCalls(Passwords passwords, TokenService tokens, AccountWrites accounts, AnswerHeaders headers) {
         this.passwords = passwords;
         this.tokens = tokens;
         this.accounts = accounts;
-        this.header = header;
+        this.headers = headers;
     }
 
     void addTo(EtcdMethods methods) {
@@ -72,21 +70,21 @@ final class UserCalls {
                 AuthUserDeleteRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), UserCalls::deletion)
                         .thenApply(done -> AuthUserDeleteResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
         methods.add(
                 signature("UserGrantRole", "grant", Rule.ADMIN, true),
                 AuthUserGrantRoleRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getUser(), (all, user) -> granted(all, user, asked.getRole()))
                         .thenApply(done -> AuthUserGrantRoleResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
         methods.add(
                 signature("UserRevokeRole", "revoke", Rule.ADMIN, true),
                 AuthUserRevokeRoleRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), (all, user) -> revoked(all, user, asked.getRole()))
                         .thenApply(done -> AuthUserRevokeRoleResponse.newBuilder()
-                                .setHeader(header.get())
+                                .setHeader(headers.now())
                                 .build()));
     }
 
@@ -111,8 +109,9 @@ final class UserCalls {
                             return user;
                         }),
                         request.executor())
-                .thenApply(done ->
-                        AuthUserAddResponse.newBuilder().setHeader(header.get()).build());
+                .thenApply(done -> AuthUserAddResponse.newBuilder()
+                        .setHeader(headers.now())
+                        .build());
     }
 
     private static InetAddress address(Request request) {
@@ -137,7 +136,7 @@ final class UserCalls {
                                         made.login().with(login(user).roles()))),
                         request.executor())
                 .thenApply(done -> AuthUserChangePasswordResponse.newBuilder()
-                        .setHeader(header.get())
+                        .setHeader(headers.now())
                         .build());
     }
 
@@ -148,7 +147,7 @@ final class UserCalls {
             String caller = request.authorization().caller().token();
             request.authorization().requireAdminOr(user != null && user.id().equals(caller));
             return AuthUserGetResponse.newBuilder()
-                    .setHeader(header.get())
+                    .setHeader(headers.now())
                     .addAllRoles(login(user(all, asked.getName())).roles())
                     .build();
         });
@@ -157,7 +156,7 @@ final class UserCalls {
     private CompletableFuture<AuthUserListResponse> list(Request request, AuthUserListRequest asked) {
         return tokens.latest(request.timeout(), request.executor())
                 .thenApply(all -> AuthUserListResponse.newBuilder()
-                        .setHeader(header.get())
+                        .setHeader(headers.now())
                         .addAllUsers(all.users().map(Token::name).sorted().toList())
                         .build());
     }

@@ -2,13 +2,13 @@ package io.trivet.server.http.message;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.service.KeyValueService;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * What the messages of a watch look like: server-sent events, or the same objects as lines of JSON. Who has received an {@code id} has
@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  * @param events whether they are server-sent events
  * @param previous whether each change has the record before it
  * @param values whether records have their values
- * @param clusterMillis the cluster's time, by which records end
+ * @param keys has the cluster's time, by which records end
  */
-public record WatchFormat(boolean events, boolean previous, boolean values, LongSupplier clusterMillis) {
+public record WatchFormat(boolean events, boolean previous, boolean values, KeyValueService keys) {
     private static final long NO_ID = -1;
 
     /** A message is not longer, unless a single change is. */
@@ -109,7 +109,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Long
         if (record == null) {
             RecordJson.write(json, "key", change.key());
         } else {
-            RecordJson.writeFields(json, change.key(), record, values, clusterMillis.getAsLong());
+            RecordJson.writeFields(json, change.key(), record, values, keys.clusterMillis());
         }
         if (previous) {
             KeyRecord before = change.previous();
@@ -117,7 +117,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Long
             if (before == null) {
                 json.writeNull();
             } else {
-                RecordJson.write(json, change.key(), before, values, clusterMillis.getAsLong());
+                RecordJson.write(json, change.key(), before, values, keys.clusterMillis());
             }
         }
         json.writeEndObject();
