@@ -20,21 +20,15 @@ final class InodeMonitor {
 
     private static final long MOST_IN_LONG_INTERVAL = 1_000_000;
 
-    /** As {@link Inodes#of}. */
-    @FunctionalInterface
-    interface Counter {
-        Inodes count() throws IOException;
-    }
-
     private final Scheduler scheduler;
-    private final Counter counter;
+    private final LogDisk disk;
     private volatile Inodes last = Inodes.UNLIMITED;
     private long dueAt;
     private boolean failed;
 
-    InodeMonitor(Scheduler scheduler, Counter counter) {
+    InodeMonitor(Scheduler scheduler, LogDisk disk) {
         this.scheduler = scheduler;
-        this.counter = counter;
+        this.disk = disk;
         this.dueAt = scheduler.nanoTime();
     }
 
@@ -54,7 +48,7 @@ final class InodeMonitor {
 
     private Inodes count() {
         try {
-            Inodes counted = counter.count();
+            Inodes counted = disk.inodes();
             failed = false;
             return counted;
         } catch (IOException e) {

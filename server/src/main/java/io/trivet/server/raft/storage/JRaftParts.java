@@ -10,11 +10,12 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.transport.PeerConnections;
+import io.trivet.statemachine.Store;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,10 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     private final @Nullable PeerConnections connections;
     private final WriteMetrics metrics;
     private final PartialSnapshot partial;
-    private final LongSupplier lastSnapshot;
+    private final Snapshots snapshots;
     private final TimerThread closer;
-    private final BooleanSupplier isNew;
+    private final Store store;
+    private final Path snapshotFolder;
     private final AtomicLong term = new AtomicLong();
     private final CommitIndexAdvancer commitIndexAdvancer = new CommitIndexAdvancer();
     private volatile @Nullable JRaftLogStorage log;
@@ -36,25 +38,25 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     /**
      * @param connections to other members; null for a node that contacts no others
      * @param partial what has arrived of a leader's snapshot
-     * @param lastSnapshot the applied index of this node's last snapshot
      * @param closer as in {@link SnapshotFolders}
-     * @param isNew as in {@link RaftMeta}
      */
     JRaftParts(
             Scheduler scheduler,
             @Nullable PeerConnections connections,
             WriteMetrics metrics,
             PartialSnapshot partial,
-            LongSupplier lastSnapshot,
+            Snapshots snapshots,
             TimerThread closer,
-            BooleanSupplier isNew) {
+            Store store,
+            Path snapshotFolder) {
         this.scheduler = scheduler;
         this.connections = connections;
         this.metrics = metrics;
         this.partial = partial;
-        this.lastSnapshot = lastSnapshot;
+        this.snapshots = snapshots;
         this.closer = closer;
-        this.isNew = isNew;
+        this.store = store;
+        this.snapshotFolder = snapshotFolder;
     }
 
     @Override
@@ -65,12 +67,21 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new RaftMeta(uri, options, term, isNew);
+        return new RaftMeta(uri, options, term, this::isNew);
+    }
+
+    /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
+    private boolean isNew() {
+        try {
+            return log().isNew() && store.appliedIndex() == 0 && Snapshots.newestIn(snapshotFolder) == 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new SnapshotFolders(scheduler, options, partial, lastSnapshot, closer);
+        return new SnapshotFolders(scheduler, options, partial, snapshots, closer);
     }
 
     @Override

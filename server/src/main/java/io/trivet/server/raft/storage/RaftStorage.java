@@ -11,16 +11,15 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.statemachine.Store;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a node keeps on disk for Raft, in one folder: its log, its term and vote, and snapshots of the store. Also
  * watches the space that is left for them and the store. JRaft opens the files when its node starts.
  */
-public final class RaftStorage implements AutoCloseable {
+public final class RaftStorage implements LogState, AutoCloseable {
     private final Scheduler scheduler;
     private final Path folder;
     private final Store store;
@@ -30,6 +29,7 @@ public final class RaftStorage implements AutoCloseable {
     private final DownloadGate gate;
     private final PartialSnapshot partial;
     private final JRaftParts parts;
+    private volatile @Nullable CommitIndex commitIndex;
 
     private RaftStorage(
             Scheduler scheduler,
@@ -37,29 +37,19 @@ public final class RaftStorage implements AutoCloseable {
             Store store,
             WriteMetrics metrics,
             Snapshots snapshots,
-            StorageSpace space,
+            NodeConfig.Limits limits,
             @Nullable PeerConnections connections) {
         this.scheduler = scheduler;
         this.folder = folder;
         this.store = store;
         this.metrics = metrics;
         this.snapshots = snapshots;
-        this.space = space;
-        this.gate = new DownloadGate(space::downloadShortage, store::appliedIndex);
-        this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(folder.resolve("snapshot")), gate);
+        Path snapshotFolder = folder.resolve("snapshot");
+        this.space = new StorageSpace(scheduler, limits, store, snapshotFolder, new LogDisk.OfFolder(folder));
+        this.gate = new DownloadGate(space::downloadShortage, store);
+        this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(snapshotFolder), gate);
         this.parts = new JRaftParts(
-                scheduler, connections, metrics, partial, snapshots::lastIndex, space.reclaimer(), this::isNew);
-    }
-
-    /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
-    private boolean isNew() {
-        try {
-            return parts.log().isNew()
-                    && store.appliedIndex() == 0
-                    && Snapshots.newestIn(folder.resolve("snapshot")) == 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+                scheduler, connections, metrics, partial, snapshots, space.reclaimer(), store, snapshotFolder);
     }
 
     /**
@@ -82,7 +72,7 @@ public final class RaftStorage implements AutoCloseable {
                 store,
                 new WriteMetrics(metrics),
                 new Snapshots(scheduler, store, version, metrics),
-                StorageSpace.of(scheduler, limits, store, folder),
+                limits,
                 connections);
     }
 
@@ -94,12 +84,14 @@ public final class RaftStorage implements AutoCloseable {
     /** Called as soon as JRaft's node runs, before a leader can send it a snapshot. */
     public void started(Node jraft) {
         snapshots.started();
-        parts.commitIndexAdvancer().started(new CommitIndex(jraft)::raise);
+        CommitIndex index = new CommitIndex(jraft);
+        commitIndex = index;
+        parts.commitIndexAdvancer().started(index::raise);
     }
 
     /** Decides when the running node takes snapshots. */
     public SnapshotSchedule schedule(Node jraft, NodeConfig.Raft config) {
-        return new SnapshotSchedule(scheduler, jraft, store, snapshots, parts.log()::bytesAfter, space, config);
+        return new SnapshotSchedule(scheduler, jraft, store, snapshots, this, space, config);
     }
 
     public Path folder() {
@@ -131,9 +123,20 @@ public final class RaftStorage implements AutoCloseable {
         return parts.log().holdsUpFor(committed);
     }
 
-    /** The term that this node is in, which it stores before it votes. Needs no lock of JRaft. */
+    @Override
     public long term() {
         return parts.term();
+    }
+
+    /** Known once JRaft's node has {@linkplain #started started}. */
+    @Override
+    public long commitIndex() {
+        return Objects.requireNonNull(commitIndex).get();
+    }
+
+    @Override
+    public long bytesAfter(long index) {
+        return parts.log().bytesAfter(index);
     }
 
     public CommitIndexAdvancer commitIndexAdvancer() {

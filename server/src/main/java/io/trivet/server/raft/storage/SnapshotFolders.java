@@ -10,7 +10,6 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,24 +23,23 @@ final class SnapshotFolders extends LocalSnapshotStorage {
 
     private final Scheduler scheduler;
     private final PartialSnapshot partial;
-    private final LongSupplier lastIndex;
+    private final Snapshots snapshots;
     private final TimerThread closer;
 
     /**
      * @param partial what has arrived of a leader's snapshot
-     * @param lastIndex the applied index of this node's last snapshot
      * @param closer closes the snapshots that other members could copy
      */
     SnapshotFolders(
             Scheduler scheduler,
             NodeOptions options,
             PartialSnapshot partial,
-            LongSupplier lastIndex,
+            Snapshots snapshots,
             TimerThread closer) {
         super(options.getSnapshotUri(), options.getSnapshotTempUri(), options.getRaftOptions());
         this.scheduler = scheduler;
         this.partial = partial;
-        this.lastIndex = lastIndex;
+        this.snapshots = snapshots;
         this.closer = closer;
     }
 
@@ -49,7 +47,7 @@ final class SnapshotFolders extends LocalSnapshotStorage {
     @Override
     public @Nullable SnapshotWriter create() {
         try {
-            partial.discardUpTo(lastIndex.getAsLong()); // the leader has sent the log in place of the rest
+            partial.discardUpTo(snapshots.lastIndex()); // the leader has sent the log in place of the rest
         } catch (IOException e) {
             LOG.warn("cannot delete a snapshot that has not arrived as a whole: {}", e.getMessage());
         }

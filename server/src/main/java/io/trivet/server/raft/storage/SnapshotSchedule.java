@@ -10,7 +10,6 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
-import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,7 @@ public final class SnapshotSchedule implements Runnable {
     private final Node node;
     private final Store store;
     private final Snapshots snapshots;
-    private final LongUnaryOperator logBytesAfter;
+    private final LogState log;
     private final StorageSpace space;
     private final long everyNanos;
     private final long everyEntries;
@@ -45,24 +44,20 @@ public final class SnapshotSchedule implements Runnable {
     private volatile boolean running;
     private volatile boolean catchingUp;
 
-    /**
-     * Takes no snapshot until it is run.
-     *
-     * @param logBytesAfter how many bytes the log has after an index
-     */
+    /** Takes no snapshot until it is run. */
     public SnapshotSchedule(
             Scheduler scheduler,
             Node node,
             Store store,
             Snapshots snapshots,
-            LongUnaryOperator logBytesAfter,
+            LogState log,
             StorageSpace space,
             NodeConfig.Raft config) {
         this.scheduler = scheduler;
         this.node = node;
         this.store = store;
         this.snapshots = snapshots;
-        this.logBytesAfter = logBytesAfter;
+        this.log = log;
         this.space = space;
         this.everyNanos = config.snapshotInterval().toNanos();
         this.everyEntries = config.snapshotLogEntries();
@@ -76,7 +71,7 @@ public final class SnapshotSchedule implements Runnable {
     public void run() {
         long entries = store.appliedIndex() - snapshots.lastIndex();
         long writes = Math.max(entries, store.revision() - snapshots.lastRevision()); // an entry may have many
-        long bytes = logBytesAfter.applyAsLong(snapshots.lastIndex());
+        long bytes = log.bytesAfter(snapshots.lastIndex());
         long now = scheduler.nanoTime();
         boolean due = writes >= everyEntries || bytes >= everyBytes || now - lastStart >= everyNanos;
         boolean postponed = catchingUp
@@ -84,7 +79,7 @@ public final class SnapshotSchedule implements Runnable {
                 && writes < CATCHING_UP_FACTOR * everyEntries
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
         // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
-        boolean wanted = (due && entries > 0) || space.needsSnapshot(logBytesAfter.applyAsLong(0));
+        boolean wanted = (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
         if (!wanted || postponed || running || now - retryAt < 0 || !space.canMakeFiles()) {
             return;
         }

@@ -8,13 +8,11 @@ import io.trivet.server.folder.Inodes;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.storage.StoreFigures;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +53,7 @@ public final class StorageSpace implements AutoCloseable {
     private final Limits limits;
     private final Store store;
     private final Path snapshots;
-    private final LongSupplier diskBytes;
-    private final LongSupplier freeBytes;
+    private final LogDisk disk;
     private final InodeMonitor inodes;
     private final TimerThread timer;
     private final TimerThread reclaimer;
@@ -66,43 +63,16 @@ public final class StorageSpace implements AutoCloseable {
     private long flushed; // the reclaimer's
 
     /**
-     * Knows of no shortage until it is started.
-     *
-     * @param raft the folder of JRaft's files, on the disk that the store is on
-     */
-    static StorageSpace of(Scheduler scheduler, Limits limits, Store store, Path raft) {
-        File disk = raft.toFile();
-        return new StorageSpace(
-                scheduler,
-                limits,
-                store,
-                raft.resolve("snapshot"),
-                disk::getTotalSpace,
-                disk::getUsableSpace,
-                () -> Inodes.of(raft));
-    }
-
-    /**
      * Knows of no shortage before the first {@link #look}.
      *
-     * @param diskBytes how large the disk is
-     * @param freeBytes how much of it this node may still use
-     * @param inodes counts those of the disk
+     * @param snapshots the folder of the snapshots
      */
-    StorageSpace(
-            Scheduler scheduler,
-            Limits limits,
-            Store store,
-            Path snapshots,
-            LongSupplier diskBytes,
-            LongSupplier freeBytes,
-            InodeMonitor.Counter inodes) {
+    StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk) {
         this.limits = limits;
         this.store = store;
         this.snapshots = snapshots;
-        this.diskBytes = diskBytes;
-        this.freeBytes = freeBytes;
-        this.inodes = new InodeMonitor(scheduler, inodes);
+        this.disk = disk;
+        this.inodes = new InodeMonitor(scheduler, disk);
         this.timer = scheduler.timer("trivet-space");
         this.reclaimer = scheduler.timer("trivet-reclaim");
     }
@@ -135,12 +105,12 @@ public final class StorageSpace implements AutoCloseable {
 
     /** How much of the disk this node may still use. */
     public long freeBytes() {
-        return freeBytes.getAsLong();
+        return disk.freeBytes();
     }
 
     /** How much has to stay free beside a store of some size. */
     private long reserveBeside(long storeBytes) {
-        long configured = Math.min(limits.minFreeDiskBytes(), diskBytes.getAsLong() / PART_OF_DISK);
+        long configured = Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK);
         return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MOST_FOR_COMPACTION));
     }
 

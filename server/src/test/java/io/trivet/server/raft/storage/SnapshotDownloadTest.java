@@ -21,6 +21,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -44,6 +45,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,12 +69,24 @@ class SnapshotDownloadTest {
     private Loading loading = Loading.NONE;
     private long freeBytes = UNLIMITED;
     private Runnable whileSending = () -> {};
-    private long appliedIndex;
-    private final DownloadGate gate = new DownloadGate(
-            (loading, files) -> loading.totalBytes() - loading.loadedBytes() > freeBytes ? "full" : "",
-            () -> appliedIndex);
+    private Store followersStore;
+    private DownloadGate gate;
     private PartialSnapshot partial;
     private SnapshotFolders follower;
+
+    @BeforeEach
+    void open() {
+        followersStore =
+                Store.open(folder.resolve("followers-store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        gate = new DownloadGate(
+                (loading, files) -> loading.totalBytes() - loading.loadedBytes() > freeBytes ? "full" : "",
+                followersStore);
+    }
+
+    @AfterEach
+    void close() {
+        followersStore.close();
+    }
 
     @Test
     void when_copyIsInterrupted_then_nothingIsSentTwice() throws Exception {
@@ -193,7 +208,8 @@ class SnapshotDownloadTest {
             leader.write(1);
             freeBytes = 0;
             assertFalse(copy(leader.save()).isOk());
-            appliedIndex++;
+            byte[] entry = ProposalCodec.encode(new Proposal(1, new Command.Compact(0)));
+            followersStore.apply(List.of(new Entry(1, 1, ByteBuffer.wrap(entry))));
             assertEquals("", gate.refusal().shortage());
             assertEquals(Loading.NONE, partial.loading());
         }
@@ -343,7 +359,8 @@ class SnapshotDownloadTest {
         NodeOptions options = new NodeOptions();
         options.setSnapshotUri(folder.resolve(name).toString());
         options.setRaftOptions(new RaftOptions());
-        SnapshotFolders folders = new SnapshotFolders(clock, options, received, () -> 0, clock.timer("test"));
+        Snapshots none = new Snapshots(clock, followersStore, "test", new Metrics());
+        SnapshotFolders folders = new SnapshotFolders(clock, options, received, none, clock.timer("test"));
         assertTrue(folders.init(null));
         folders.setServerAddr(new Endpoint("[fd00::1]", 7001));
         return folders;

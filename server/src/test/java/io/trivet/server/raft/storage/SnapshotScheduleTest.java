@@ -46,6 +46,8 @@ class SnapshotScheduleTest {
     private Path folder;
 
     private final ManualScheduler clock = new ManualScheduler();
+    private final PlayedLog log = new PlayedLog();
+    private final PlayedDisk disk = new PlayedDisk();
     private final Queue<Closure> taken = new ArrayDeque<>();
     private final Node jraft = (Node) Proxy.newProxyInstance(
             Node.class.getClassLoader(),
@@ -56,10 +58,6 @@ class SnapshotScheduleTest {
     private Snapshots snapshots;
     private SnapshotSchedule schedule;
     private StorageSpace space;
-    private long logBytes;
-    private long allLogBytes;
-    private Inodes inodes = Inodes.UNLIMITED;
-    private long freeBytes = 5L << 30;
 
     @BeforeEach
     void open() throws Exception {
@@ -67,15 +65,10 @@ class SnapshotScheduleTest {
                 ConfigLoader.load(null, List.of("raft.snapshot_log_entries=" + ENTRIES, "raft.snapshot_log_size=1MiB"));
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         snapshots = new Snapshots(clock, store, "test", new Metrics());
-        space = new StorageSpace(clock, config.limits(), store, folder, () -> 10L << 30, () -> freeBytes, () -> inodes);
-        schedule = new SnapshotSchedule(
-                clock,
-                jraft,
-                store,
-                snapshots,
-                index -> index == 0 ? allLogBytes : index == 5 ? logBytes : 0,
-                space,
-                config.raft());
+        disk.totalBytes = 10L << 30;
+        disk.freeBytes = 5L << 30;
+        space = new StorageSpace(clock, config.limits(), store, folder, disk);
+        schedule = new SnapshotSchedule(clock, jraft, store, snapshots, log, space, config.raft());
         apply(5);
         snapshots.save(new SnapshotFolder(folder.resolve("first")), status -> assertTrue(status.isOk()));
         assertEquals(5, snapshots.lastIndex());
@@ -110,12 +103,12 @@ class SnapshotScheduleTest {
     @Test
     void when_entriesAreLarge_then_theirBytesCount() {
         apply(1);
-        logBytes = (1 << 20) - 1;
+        log.bytesAfter.put(5L, (1L << 20) - 1);
         assertEquals(0, run());
-        logBytes = 1 << 20;
+        log.bytesAfter.put(5L, 1L << 20);
         update(Role.FOLLOWER, 4);
         assertEquals(0, run());
-        logBytes = 10 << 20;
+        log.bytesAfter.put(5L, 10L << 20);
         assertEquals(1, run());
     }
 
@@ -150,10 +143,10 @@ class SnapshotScheduleTest {
     @Test
     void when_thereAreNoInodes_then_theSnapshotWaitsForSome() {
         apply(ENTRIES);
-        inodes = new Inodes(10_000, 0);
+        disk.inodes = new Inodes(10_000, 0);
         space.look();
         assertEquals(0, run());
-        inodes = new Inodes(10_000, 500);
+        disk.inodes = new Inodes(10_000, 500);
         clock.advance(Duration.ofSeconds(1));
         space.look();
         assertEquals(1, run());
@@ -179,25 +172,25 @@ class SnapshotScheduleTest {
     /** It lets the log be cut, also where there is no new entry. */
     @Test
     void when_theDiskRunsShort_then_aSnapshotIsTakenEarlyIfThatGivesSpaceBack() {
-        allLogBytes = 65L << 20;
+        log.bytesAfter.put(0L, 65L << 20);
         space.look();
         assertEquals(0, run());
-        freeBytes = 1L << 30;
+        disk.freeBytes = 1L << 30;
         space.look();
         assertEquals(1, run());
-        allLogBytes = 1 << 20;
+        log.bytesAfter.put(0L, 1L << 20);
         assertEquals(0, run());
     }
 
     /** Or a member that does not catch up would keep the cluster from writing. */
     @Test
     void when_thereIsNoSpace_then_theLogIsCutWhoeverCatchesUp() {
-        allLogBytes = 65L << 20;
+        log.bytesAfter.put(0L, 65L << 20);
         update(Role.FOLLOWER, 4);
-        freeBytes = 1L << 30;
+        disk.freeBytes = 1L << 30;
         space.look();
         assertEquals(0, run());
-        freeBytes--;
+        disk.freeBytes--;
         space.look();
         assertEquals(1, run());
     }

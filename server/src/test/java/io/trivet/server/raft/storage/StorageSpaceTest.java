@@ -17,7 +17,6 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.StoreOptions;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,9 +35,8 @@ class StorageSpaceTest {
     private Path folder;
 
     private final ManualScheduler clock = new ManualScheduler();
-    private InodeMonitor.Counter inodes = () -> Inodes.UNLIMITED;
+    private final PlayedDisk disk = new PlayedDisk();
     private Store store;
-    private long freeBytes;
 
     @BeforeEach
     void open() {
@@ -131,9 +129,7 @@ class StorageSpaceTest {
     void when_inodesCannotBeCounted_then_nothingIsShort() throws Exception {
         StorageSpace space = space(10_000 * MIB);
         lookAtInodes(space, 0);
-        inodes = () -> {
-            throw new IOException("there is no stat");
-        };
+        disk.countsInodes = false;
         clock.advance(Duration.ofSeconds(1));
         space.look();
         assertEquals("", space.shortage());
@@ -167,18 +163,19 @@ class StorageSpaceTest {
     }
 
     private void lookAtInodes(StorageSpace space, long free) {
-        inodes = () -> new Inodes(65_536, free);
+        disk.inodes = new Inodes(65_536, free);
         clock.advance(Duration.ofSeconds(1));
         look(space, 2000);
     }
 
     private StorageSpace space(long diskBytes, String... overrides) throws Exception {
         Limits limits = ConfigLoader.load(null, List.of(overrides)).limits();
-        return new StorageSpace(clock, limits, store, folder, () -> diskBytes, () -> freeBytes, () -> inodes.count());
+        disk.totalBytes = diskBytes;
+        return new StorageSpace(clock, limits, store, folder, disk);
     }
 
     private void look(StorageSpace space, long freeMib) {
-        freeBytes = freeMib * MIB;
+        disk.freeBytes = freeMib * MIB;
         space.look();
     }
 }

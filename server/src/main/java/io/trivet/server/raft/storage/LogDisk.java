@@ -1,0 +1,34 @@
+package io.trivet.server.raft.storage;
+
+import io.trivet.server.folder.Inodes;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The disk that has the log, the snapshots and the store. Tests play one that fills up. Thread-safe. */
+interface LogDisk {
+    long totalBytes();
+
+    /** How much of it this node may still use. */
+    long freeBytes();
+
+    /** Blocks, as {@link Inodes#of}. */
+    Inodes inodes() throws IOException;
+
+    /** The disk that has this folder. */
+    record OfFolder(Path folder) implements LogDisk {
+        @Override
+        public long totalBytes() {
+            return folder.toFile().getTotalSpace();
+        }
+
+        @Override
+        public long freeBytes() {
+            return folder.toFile().getUsableSpace();
+        }
+
+        @Override
+        public Inodes inodes() throws IOException {
+            return Inodes.of(folder);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.trivet.server.raft.storage;
+
+import io.trivet.server.folder.Inodes;
+import java.io.IOException;
+
+/** A disk that a test fills. */
+final class PlayedDisk implements LogDisk {
+    long totalBytes;
+    long freeBytes;
+    Inodes inodes = Inodes.UNLIMITED;
+    boolean countsInodes = true;
+
+    @Override
+    public long totalBytes() {
+        return totalBytes;
+    }
+
+    @Override
+    public long freeBytes() {
+        return freeBytes;
+    }
+
+    @Override
+    public Inodes inodes() throws IOException {
+        if (!countsInodes) {
+            throw new IOException("there is no stat");
+        }
+        return inodes;
+    }
+}
