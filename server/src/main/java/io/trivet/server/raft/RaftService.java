@@ -247,7 +247,7 @@ public final class RaftService implements AutoCloseable {
             // Only after the checks above may this node vote and acknowledge entries.
             Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
             elections = begun;
-            network.takePartInRaft(rpcThreads, raftState::leader, storage::log, begun::grants);
+            network.takePartInRaft(rpcThreads, begun);
             peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, folder.identity()));
             begun.started();
             memberThread.every(MEMBER_CHECK_INTERVAL, admin.voters());

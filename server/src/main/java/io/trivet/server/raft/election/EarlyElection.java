@@ -7,8 +7,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.trivet.server.concurrent.Scheduler;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,33 +56,30 @@ final class EarlyElection {
     private final SupportedCandidate supported;
     private final long limit;
     private final Timer timer;
-    private final LongSupplier nanoTime;
+    private final Scheduler scheduler;
     private volatile @Nullable MissingLeader current;
 
-    /**
-     * @param limit how long to try, in nanoseconds
-     * @param nanoTime the monotonic clock
-     */
+    /** @param limit how long to try, in nanoseconds */
     EarlyElection(
-            Voter voter, Check check, SupportedCandidate supported, long limit, Timer timer, LongSupplier nanoTime) {
+            Voter voter, Check check, SupportedCandidate supported, long limit, Timer timer, Scheduler scheduler) {
         this.voter = voter;
         this.check = check;
         this.supported = supported;
         this.limit = limit;
         this.timer = timer;
-        this.nanoTime = nanoTime;
+        this.scheduler = scheduler;
     }
 
     /** This node takes part in Raft from now on, or has found that there is no leader. */
     void started() {
-        begin(new MissingLeader(PeerId.emptyPeer(), voter.term(), nanoTime.getAsLong()));
+        begin(new MissingLeader(PeerId.emptyPeer(), voter.term(), scheduler.nanoTime()));
     }
 
     /** The connection from the leader was closed. */
     void connectionLost() {
         PeerId leader = voter.leader();
         if (leader != null && !leader.equals(voter.self())) {
-            look(new MissingLeader(leader, voter.term(), nanoTime.getAsLong()));
+            look(new MissingLeader(leader, voter.term(), scheduler.nanoTime()));
         }
     }
 
@@ -125,7 +122,7 @@ final class EarlyElection {
 
     /** Whether there is still no leader, as far as this node knows. */
     private boolean isOpen(MissingLeader missing) {
-        return !voter.hearsLeader() && !isLeader() && nanoTime.getAsLong() - missing.since() < limit;
+        return !voter.hearsLeader() && !isLeader() && scheduler.nanoTime() - missing.since() < limit;
     }
 
     private boolean isLeader() {

@@ -3,48 +3,51 @@ package io.trivet.server.raft.election;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.LeaderConnection;
+import io.trivet.server.raft.peer.PreVoteRules;
 import io.trivet.server.raft.storage.RaftStorage;
 import java.time.Duration;
-import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Has a leader elected when this node starts, and when the connection from the leader tells that its process has
  * ended. Has a thread of its own, as JRaft's lock and connecting may block it.
  */
-public final class Elections implements AutoCloseable {
+public final class Elections implements PreVoteRules, AutoCloseable {
     private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(1);
 
     private final RaftContext context;
+    private final RaftStorage storage;
     private final Voter voter;
     private final EarlyElection election;
     private final ContactCheck contact;
     private final TimerThread thread;
     private volatile boolean isClosed;
 
-    private Elections(NodeConfig.Raft config, RaftContext context, Voter voter) {
+    private Elections(NodeConfig.Raft config, RaftContext context, RaftStorage storage, Voter voter) {
         this.context = context;
+        this.storage = storage;
         this.voter = voter;
         this.contact = new ContactCheck(context, voter);
         this.thread = context.scheduler().timer("trivet-election");
-        LongSupplier nanoTime = context.scheduler()::nanoTime;
         this.election = new EarlyElection(
                 voter,
                 this::hasEnded,
-                new SupportedCandidate(voter.self(), nanoTime),
+                new SupportedCandidate(voter.self(), context.scheduler()),
                 config.electionTimeout().toNanos(),
                 this::after,
-                nanoTime);
+                context.scheduler());
     }
 
     public static Elections open(
             NodeConfig.Raft config, RaftContext context, RaftStorage storage, LeaderConnection connection) {
-        Elections opened =
-                new Elections(config, context, new JRaftVoter((NodeImpl) context.jraft(), storage, connection));
+        Elections opened = new Elections(
+                config, context, storage, new JRaftVoter((NodeImpl) context.jraft(), storage, connection));
         connection.onLost(() -> opened.after(0, opened.election::connectionLost));
         opened.thread.every(CONNECT_INTERVAL, opened::connect);
         return opened;
@@ -84,11 +87,17 @@ public final class Elections implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether to grant another voter's pre-vote. May wait for JRaft's lock.
-     *
-     * @param granted JRaft's answer
-     */
+    @Override
+    public @Nullable PeerId leader() {
+        return context.raftState().leader();
+    }
+
+    @Override
+    public LogStorage log() {
+        return storage.log();
+    }
+
+    @Override
     public boolean grants(RequestVoteRequest request, boolean granted) {
         return election.grants(request, granted);
     }

@@ -2,8 +2,8 @@ package io.trivet.server.raft.election;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.concurrent.Scheduler;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +20,15 @@ final class SupportedCandidate {
     static final long HOLD = Duration.ofMillis(200).toNanos();
 
     private final PeerId self;
-    private final LongSupplier nanoTime;
+    private final Scheduler scheduler;
     private long term = -1;
     private @Nullable PeerId candidate;
     private boolean isDecided;
     private long decidedAt;
 
-    /** @param nanoTime the monotonic clock */
-    SupportedCandidate(PeerId self, LongSupplier nanoTime) {
+    SupportedCandidate(PeerId self, Scheduler scheduler) {
         this.self = self;
-        this.nanoTime = nanoTime;
+        this.scheduler = scheduler;
     }
 
     /** A term begins in which there is no leader. */
@@ -45,7 +44,7 @@ final class SupportedCandidate {
         if (inTerm != term) { // the election that has led to this term may still have a winner
             decide(null, inTerm);
         }
-        return !isDecided || nanoTime.getAsLong() - decidedAt > HOLD;
+        return !isDecided || scheduler.nanoTime() - decidedAt > HOLD;
     }
 
     /** An election begins, so this node supports no further candidate. Returns false if it supports one already. */
@@ -61,7 +60,7 @@ final class SupportedCandidate {
         candidate = on;
         term = inTerm;
         isDecided = true;
-        decidedAt = nanoTime.getAsLong();
+        decidedAt = scheduler.nanoTime();
     }
 
     /**

@@ -1,9 +1,6 @@
 package io.trivet.server.raft.peer;
 
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -13,9 +10,7 @@ import io.trivet.server.transport.TlsConnections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,16 +76,9 @@ public final class MemberNetwork implements AutoCloseable {
      * From now on this node votes and acknowledges entries.
      *
      * @param executor for snapshots, which JRaft receives and sends on the thread of the request
-     * @param leader the leader that this node follows, null for none
-     * @param log this node's log
-     * @param early as in {@link VoteRequestProcessor}
      */
-    public void takePartInRaft(
-            Executor executor,
-            Supplier<@Nullable PeerId> leader,
-            Supplier<? extends LogStorage> log,
-            BiPredicate<RequestVoteRequest, Boolean> early) {
-        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, leader, log, early));
+    public void takePartInRaft(Executor executor, PreVoteRules rules) {
+        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules));
     }
 
     /** The connection over which this node hears its leader. */

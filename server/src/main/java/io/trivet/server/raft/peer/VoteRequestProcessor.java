@@ -1,7 +1,6 @@
 package io.trivet.server.raft.peer;
 
 import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -10,9 +9,6 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
-import java.util.function.BiPredicate;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles vote requests, also from candidates that this node does not know. JRaft refuses such candidates a pre-vote.
@@ -24,23 +20,11 @@ import org.jspecify.annotations.Nullable;
  * any number of them. Elections that begin earlier have their own rules.
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
-    private final Supplier<@Nullable PeerId> leader;
-    private final Supplier<? extends LogStorage> log;
-    private final BiPredicate<RequestVoteRequest, Boolean> early;
+    private final PreVoteRules rules;
 
-    /**
-     * @param leader the leader that this node follows, null for none
-     * @param early whether to grant a pre-vote, given JRaft's answer
-     */
-    VoteRequestProcessor(
-            Executor executor,
-            Supplier<@Nullable PeerId> leader,
-            Supplier<? extends LogStorage> log,
-            BiPredicate<RequestVoteRequest, Boolean> early) {
+    VoteRequestProcessor(Executor executor, PreVoteRules rules) {
         super(executor);
-        this.leader = leader;
-        this.log = log;
-        this.early = early;
+        this.rules = rules;
     }
 
     @Override
@@ -50,8 +34,8 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
             return answer;
         }
         boolean granted =
-                vote.getGranted() || (request.getTerm() >= vote.getTerm() && leader.get() == null && hasAll(request));
-        return vote.toBuilder().setGranted(early.test(request, granted)).build();
+                vote.getGranted() || (request.getTerm() >= vote.getTerm() && rules.leader() == null && hasAll(request));
+        return vote.toBuilder().setGranted(rules.grants(request, granted)).build();
     }
 
     /**
@@ -60,7 +44,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
      */
     @SuppressWarnings("deprecation") // deprecated by JRaft, for callers that can ask its log manager
     private boolean hasAll(RequestVoteRequest request) {
-        LogStorage own = log.get();
+        LogStorage own = rules.log();
         long last = own.getLastLogIndex();
         return last > 0
                 && new LogId(request.getLastLogIndex(), request.getLastLogTerm())

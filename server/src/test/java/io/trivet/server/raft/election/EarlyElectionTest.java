@@ -10,6 +10,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.trivet.server.concurrent.ManualScheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +42,7 @@ class EarlyElectionTest {
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+    private final ManualScheduler clock = new ManualScheduler();
     private long now;
     private long number;
 
@@ -87,6 +90,7 @@ class EarlyElectionTest {
 
     private void run() {
         for (Event next = events.poll(); next != null && next.at() < 2 * TIMEOUT; next = events.poll()) {
+            clock.advance(Duration.ofNanos(next.at() - now));
             now = next.at();
             next.task().run();
         }
@@ -128,10 +132,10 @@ class EarlyElectionTest {
             this.election = new EarlyElection(
                     this,
                     (of, inTerm) -> leaderHasEnded && now >= listensUntil,
-                    new SupportedCandidate(self, () -> now),
+                    new SupportedCandidate(self, clock),
                     TIMEOUT,
                     EarlyElectionTest.this::after,
-                    () -> now);
+                    clock);
         }
 
         void start() {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.concurrent.ManualScheduler;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -14,12 +16,17 @@ class SupportedCandidateTest {
     private static final PeerId LAST = new PeerId("10.0.0.3", 7000);
     private static final LogId OWN = new LogId(10, 2);
 
-    private long nanos;
-    private final SupportedCandidate supported = new SupportedCandidate(SELF, () -> nanos);
+    private final ManualScheduler clock = new ManualScheduler();
+    private final SupportedCandidate supported = new SupportedCandidate(SELF, clock);
 
     @BeforeEach
     void begin() {
         supported.begin(2);
+    }
+
+    /** Lets the time for which a candidate is supported pass so many times. */
+    private void hold(int times) {
+        clock.advance(Duration.ofNanos(times * SupportedCandidate.HOLD));
     }
 
     @Test
@@ -40,12 +47,12 @@ class SupportedCandidateTest {
     @Test
     void when_itSupportsACandidate_then_noOtherUntilItAsksNoMore() {
         assertTrue(supported.supports(LAST, 2, new LogId(11, 2), OWN));
-        nanos = SupportedCandidate.HOLD;
+        hold(1);
         assertFalse(supported.supports(FIRST, 2, new LogId(12, 2), OWN));
         assertTrue(supported.supports(LAST, 2, new LogId(11, 2), OWN));
-        nanos = 2 * SupportedCandidate.HOLD;
+        hold(1);
         assertFalse(supported.supports(FIRST, 2, new LogId(12, 2), OWN));
-        nanos = 4 * SupportedCandidate.HOLD;
+        hold(2);
         assertTrue(supported.mayStand(2));
         assertTrue(supported.supports(FIRST, 2, OWN, OWN));
     }
@@ -55,7 +62,7 @@ class SupportedCandidateTest {
     void when_theTermRises_then_itSupportsNobodyForAMoment() {
         assertFalse(supported.supports(FIRST, 3, OWN, OWN));
         assertFalse(supported.mayStand(3));
-        nanos = 2 * SupportedCandidate.HOLD;
+        hold(2);
         assertTrue(supported.mayStand(3));
         assertTrue(supported.supports(FIRST, 3, OWN, OWN));
     }

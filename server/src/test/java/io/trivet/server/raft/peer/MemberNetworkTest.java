@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
@@ -49,13 +51,7 @@ class MemberNetworkTest {
                 null,
                 request -> new CompletableFuture<>())) {
             network.listen();
-            network.takePartInRaft(
-                    never -> {},
-                    () -> null,
-                    () -> {
-                        throw new AssertionError("the log is not asked");
-                    },
-                    (request, granted) -> granted);
+            network.takePartInRaft(never -> {}, new NoLeader());
             ask(address, PingRequest.newBuilder().setSendTimestamp(1).build());
             ask(
                     address,
@@ -118,6 +114,23 @@ class MemberNetworkTest {
                 .getMessage();
         assertTrue(why.startsWith("cannot connect to " + nothing + ": "), why);
         client.shutdown();
+    }
+
+    private static final class NoLeader implements PreVoteRules {
+        @Override
+        public PeerId leader() {
+            return null;
+        }
+
+        @Override
+        public LogStorage log() {
+            throw new AssertionError("the log is not asked");
+        }
+
+        @Override
+        public boolean grants(RequestVoteRequest request, boolean granted) {
+            return granted;
+        }
     }
 
     private final class Connections extends DefaultJRaftServiceFactory implements MemberNetwork.ConnectionSource {
