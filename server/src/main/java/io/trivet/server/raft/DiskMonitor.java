@@ -3,11 +3,12 @@ package io.trivet.server.raft;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.ClusterAdmin;
+import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.storage.RaftStorage;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,33 +23,27 @@ final class DiskMonitor {
 
     private final Scheduler scheduler;
     private final ClusterAdmin cluster;
-    private final BooleanSupplier isWriting;
-    private final LongSupplier holdsUpFor;
+    private final CachedRaftState raftState;
+    private final RaftStorage storage;
     private final Duration patience;
     private long triedAt;
 
     /**
-     * @param isWriting whether this node's log is writing entries
-     * @param holdsUpFor for how many nanoseconds this node's log has been writing what a majority has synced meanwhile
-     * @param patience how long it may do so, and how long until the next attempt
+     * @param patience how long this node's log may be writing what a majority has synced meanwhile, and how long until the
+     *     next attempt
      */
-    DiskMonitor(
-            Scheduler scheduler,
-            ClusterAdmin cluster,
-            BooleanSupplier isWriting,
-            LongSupplier holdsUpFor,
-            Duration patience) {
-        this.scheduler = scheduler;
+    DiskMonitor(RaftContext context, ClusterAdmin cluster, RaftStorage storage, Duration patience) {
+        this.scheduler = context.scheduler();
         this.cluster = cluster;
-        this.isWriting = isWriting;
-        this.holdsUpFor = holdsUpFor;
+        this.raftState = context.raftState();
+        this.storage = storage;
         this.patience = patience;
         this.triedAt = scheduler.nanoTime() - patience.toNanos();
     }
 
     /** Returns how long until it has to be called again: a disk that writes nothing now cannot have hung for too long before. */
     Duration check() {
-        long nanos = holdsUpFor.getAsLong();
+        long nanos = storage.holdsUpFor(raftState.committedIndex());
         long now = scheduler.nanoTime();
         if (nanos > patience.toNanos() && cluster.isLeader() && now - triedAt > patience.toNanos()) {
             triedAt = now;
@@ -64,6 +59,6 @@ final class DiskMonitor {
                 }
             });
         }
-        return isWriting.getAsBoolean() ? INTERVAL : patience;
+        return storage.isWriting() ? INTERVAL : patience;
     }
 }

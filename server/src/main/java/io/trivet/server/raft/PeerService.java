@@ -1,10 +1,13 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterAdmin;
+import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerCodec;
@@ -25,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +43,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private static final byte[] NOTHING = {};
     private static final int MAX_FOREIGN_CLUSTERS = 100;
 
-    private final String clusterId;
-    private final Supplier<Introduction> newcomer;
+    private final NodeConfig config;
+    private final DataFolder folder;
     private final Set<String> foreignClusters = ConcurrentHashMap.newKeySet();
     private volatile String group = "";
     private volatile @Nullable Parts parts;
@@ -69,10 +71,9 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         }
     }
 
-    /** @param newcomer introduces this node until it is part of a cluster */
-    PeerService(String clusterId, Supplier<Introduction> newcomer) {
-        this.clusterId = clusterId;
-        this.newcomer = newcomer;
+    PeerService(NodeConfig config, DataFolder folder) {
+        this.config = config;
+        this.folder = folder;
     }
 
     /** From now on this node answers for a Raft group. */
@@ -84,6 +85,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     @Override
     public CompletableFuture<PeerResponse> apply(PeerRequest request) {
         Parts started = parts;
+        String clusterId = config.clusterId();
         boolean before = request.kind().isBeforeAdmission();
         if (!before && started == null) {
             return starting();
@@ -105,9 +107,10 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         }
     }
 
+    /** Introduces this node until it is part of a cluster. */
     private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) {
         return kind == PeerRequest.Kind.INTRODUCE
-                ? done(PeerResponse.ok(PeerCodec.encode(newcomer.get())))
+                ? done(PeerResponse.ok(PeerCodec.encode(ClusterJoin.newcomer(config, folder.identity()))))
                 : starting();
     }
 

@@ -11,7 +11,6 @@ import io.trivet.server.folder.DataFolder;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
-import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.ClusterLevel;
@@ -41,7 +40,6 @@ import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -70,19 +68,15 @@ public final class RaftService implements AutoCloseable {
     private final WriteQueue writes;
     private final ReplicatedLog log;
     private final ClusterAdmin cluster;
-    private final BooleanSupplier spaceIsTight;
+    private final RaftContext context;
 
     private RaftService(
-            Resources resources,
-            WriteQueue writes,
-            ReplicatedLog log,
-            ClusterAdmin cluster,
-            BooleanSupplier spaceIsTight) {
+            Resources resources, WriteQueue writes, ReplicatedLog log, ClusterAdmin cluster, RaftContext context) {
         this.resources = resources;
         this.writes = writes;
         this.log = log;
         this.cluster = cluster;
-        this.spaceIsTight = spaceIsTight;
+        this.context = context;
     }
 
     /**
@@ -160,7 +154,7 @@ public final class RaftService implements AutoCloseable {
             timer = scheduler.timer("trivet-raft-timer");
             memberThread = scheduler.timer("trivet-raft-members");
             JRaftGlobals.load();
-            peers = new PeerService(config.clusterId(), () -> ClusterJoin.newcomer(config, folder.identity()));
+            peers = new PeerService(config, folder);
             network = new MemberNetwork(scheduler, config, clients, tls, peers);
             storage = RaftStorage.open(
                     scheduler, config.limits(), folder.raft(), store, version, network.replication(), metrics);
@@ -180,8 +174,8 @@ public final class RaftService implements AutoCloseable {
             Leadership leadership = new Leadership(
                     scheduler,
                     config.nodeId(),
-                    members::nodeId,
-                    network.leaderConnection()::heardAt,
+                    members,
+                    network.leaderConnection(),
                     nanos -> leaderless.record(nanos, TimeUnit.NANOSECONDS));
             AppliedProgress progress = new AppliedProgress(store);
             ClusterClock clock = new ClusterClock(store::time, leadership, scheduler::nanoTime);
@@ -203,19 +197,8 @@ public final class RaftService implements AutoCloseable {
             group = started;
             Node jraft = started.start(store);
             storage.started(jraft);
-            StorageSpace space = storage.space();
             RaftContext context = RaftContext.open(
-                    scheduler,
-                    config,
-                    jraft,
-                    network.transport(),
-                    members,
-                    leadership,
-                    store,
-                    version,
-                    storage::shortage,
-                    storage::loading);
-            CachedRaftState raftState = context.raftState();
+                    scheduler, config, jraft, network.transport(), members, leadership, store, version, storage);
             AppliedIndex appliedIndex = new AppliedIndex(jraft);
             Runnable reportApplied = () -> progress.raftApplied(appliedIndex.get());
             appliedIndex.listen(index -> {
@@ -226,7 +209,7 @@ public final class RaftService implements AutoCloseable {
             timer.execute(reportApplied);
 
             QueueMetrics queueMetrics = new QueueMetrics(metrics);
-            SpaceGate gate = new SpaceGate(context.space()::shortage, space::compactionFreesSpace, store);
+            SpaceGate gate = new SpaceGate(context.space()::shortage, storage.space()::compactionFreesSpace, store);
             JRaftSender sender = new JRaftSender(context, store, clock, gate, queueMetrics);
             ClusterLevel level = new ClusterLevel(scheduler, store, leadership, context::ask, sender);
             WriteQueue writes = new WriteQueue(
@@ -269,23 +252,14 @@ public final class RaftService implements AutoCloseable {
             });
             RaftMetrics raftMetrics = new RaftMetrics(metrics);
             raftMetrics.register(context, storage, store);
-            LagMonitor lag = new LagMonitor(
-                    config.raft().lagWarning(), member -> network.transport().troubles(List.of(member.raft())));
+            LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
             timer.every(LAG_CHECK_INTERVAL, new MemberMonitor(admin, lag, snapshots, raftMetrics, timer));
-            DiskMonitor disk = new DiskMonitor(
-                    scheduler,
-                    admin,
-                    storage::isWriting,
-                    () -> storage.holdsUpFor(raftState.committedIndex()),
-                    config.raft().electionTimeout());
+            DiskMonitor disk =
+                    new DiskMonitor(context, admin, storage, config.raft().electionTimeout());
             timer.repeat(DiskMonitor.INTERVAL, disk::check);
-            space.start();
-            return new RaftService(
-                    this,
-                    writes,
-                    new ClusterLog(scheduler, writes, reads, clock, storage::writingNanos),
-                    admin,
-                    () -> (space.isTight() || !context.space().shortage().isEmpty()) && space.compactionFreesSpace());
+            storage.space().start();
+            ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage::writingNanos);
+            return new RaftService(this, writes, log, admin, context);
         }
 
         void close() {
@@ -319,7 +293,8 @@ public final class RaftService implements AutoCloseable {
      * any space left, and compaction would free some.
      */
     public boolean isSpaceTight() {
-        return spaceIsTight.getAsBoolean();
+        StorageSpace space = resources.storage.space();
+        return (space.isTight() || !context.space().shortage().isEmpty()) && space.compactionFreesSpace();
     }
 
     /** As {@link Elections#contact}. */

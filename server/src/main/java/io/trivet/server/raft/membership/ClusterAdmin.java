@@ -56,17 +56,10 @@ public final class ClusterAdmin {
 
     /** @param thread for calls that JRaft may block */
     public static ClusterAdmin open(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
-        Supplier<Membership> members = context.members()::current;
         VoterReconciler voters = new VoterReconciler(
-                context.scheduler(),
-                context.jraft(),
-                members,
-                context.leadership(),
-                member -> context.probe().statusOf(Members.addressed(member)),
-                proposer,
-                thread);
+                context.scheduler(), context.jraft(), context.probe(), context.leadership(), proposer, thread);
         MemberChanges changes = new MemberChanges(
-                members, level::current, context.leadership(), voters, context.probe(), proposer, thread);
+                context.members(), level, context.leadership(), voters, context.probe(), proposer, thread);
         LeadershipTransfer transfer = new LeadershipTransfer(context.jraft(), context.raftState(), thread);
         return new ClusterAdmin(context, voters, changes, transfer, level);
     }

@@ -11,13 +11,13 @@ import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Asks every member for its status, all at the same time and with a short deadline. So any node can report on the whole
  * cluster.
  */
-final class ClusterProbe {
+final class ClusterProbe implements MemberSource {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final byte[] NOTHING = {};
 
@@ -33,18 +33,10 @@ final class ClusterProbe {
     private final String self;
     private final Members members;
     private final PeerTransport transport;
-    private final Supplier<MemberStatus> ownStatus;
+    private final OwnStatus ownStatus;
 
-    /**
-     * @param self the id of this node
-     * @param ownStatus this node's status
-     */
-    ClusterProbe(
-            Scheduler scheduler,
-            String self,
-            Members members,
-            PeerTransport transport,
-            Supplier<MemberStatus> ownStatus) {
+    /** @param self the id of this node */
+    ClusterProbe(Scheduler scheduler, String self, Members members, PeerTransport transport, OwnStatus ownStatus) {
         this.scheduler = scheduler;
         this.self = self;
         this.members = members;
@@ -69,9 +61,15 @@ final class ClusterProbe {
                         answers.stream().map(CompletableFuture::join).toList()));
     }
 
-    /** A member's status, or {@link MemberStatus#UNREACHABLE}; blocks for half a second at most. */
-    public MemberStatus statusOf(Member member) {
-        return ask(member, Deadline.after(TIMEOUT, scheduler)).join();
+    @Override
+    public Membership current() {
+        return members.current();
+    }
+
+    @Override
+    public MemberStatus statusOf(io.trivet.statemachine.command.Member member) {
+        return ask(Members.addressed(member), Deadline.after(TIMEOUT, scheduler))
+                .join();
     }
 
     private CompletableFuture<MemberStatus> ask(Member member, Deadline deadline) {

@@ -3,7 +3,6 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.statemachine.command.Level;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +16,7 @@ public final class ClusterSpace implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSpace.class);
 
     private final String self;
-    private final Supplier<String> own;
-    private final IntSupplier level;
+    private final OwnCondition own;
     private final Leadership leadership;
     private final Supplier<CompletableFuture<ClusterStatus>> members;
     private volatile String others = "";
@@ -27,29 +25,23 @@ public final class ClusterSpace implements Runnable {
      * Knows of no shortage of the others until it is run.
      *
      * @param self the id of this node
-     * @param own why this node has no space; empty when it has
-     * @param level the cluster's; at the oldest, members cannot report a shortage
      * @param members asks all members for their status
      */
     ClusterSpace(
-            String self,
-            Supplier<String> own,
-            IntSupplier level,
-            Leadership leadership,
-            Supplier<CompletableFuture<ClusterStatus>> members) {
+            String self, OwnCondition own, Leadership leadership, Supplier<CompletableFuture<ClusterStatus>> members) {
         this.self = self;
         this.own = own;
-        this.level = level;
         this.leadership = leadership;
         this.members = members;
     }
 
     /** On the leader: which member has no space, why, and what to do about it. Empty when all have, and on other nodes. */
     public String shortage() {
-        if (!leadership.isEstablished() || level.getAsInt() == Level.OLDEST) {
+        // At the oldest level, members cannot report a shortage.
+        if (!leadership.isEstablished() || own.clusterLevel() == Level.OLDEST) {
             return "";
         }
-        String here = own.get();
+        String here = own.shortage();
         return here.isEmpty() ? others : told(self, here);
     }
 

@@ -1,12 +1,12 @@
 package io.trivet.server.raft.membership;
 
-import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Role;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +21,16 @@ public final class LagMonitor {
     }
 
     private final long lagWarning;
-    private final Function<Member, String> troubles;
+    private final PeerTransport transport;
     private final Map<String, State> states = new HashMap<>();
 
     /**
      * @param lagWarning how many log entries a member may lag before that is logged
-     * @param troubles why a member does not answer, empty when that is not known
+     * @param transport knows why a member does not answer
      */
-    public LagMonitor(long lagWarning, Function<Member, String> troubles) {
+    public LagMonitor(long lagWarning, PeerTransport transport) {
         this.lagWarning = lagWarning;
-        this.troubles = troubles;
+        this.transport = transport;
     }
 
     /** Compares the members' status with the previous one. */
@@ -54,7 +54,7 @@ public final class LagMonitor {
             case KEEPING_UP -> LOG.info("{} keeps up again", id);
             case LAGGING -> LOG.warn("{} lags by {} log entries", id, member.lag());
             case UNREACHABLE -> {
-                String why = troubles.apply(member.member());
+                String why = transport.troubles(List.of(member.member().raft()));
                 LOG.warn("{} does not answer at {}{}", id, member.member().raft(), why.isEmpty() ? "" : ": " + why);
             }
         }

@@ -5,12 +5,11 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.raft.peer.LeaderConnection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,14 +22,21 @@ public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
     private static final long NOT_LEADING = -1;
 
+    /** Names the members. {@link Members} does; a test or a simulation has no store for that. */
+    @FunctionalInterface
+    public interface NodeIds {
+        /** Null when the peer is not a member. */
+        @Nullable String nodeId(PeerId peer);
+    }
+
     private final Scheduler scheduler;
     private final String self;
-    private final Function<PeerId, @Nullable String> nodeIds;
+    private final NodeIds nodeIds;
     private volatile @Nullable Configuration voters;
     private volatile long term;
     private volatile long leadingTerm = NOT_LEADING;
 
-    private final LongSupplier heardAt;
+    private final LeaderConnection connection;
     private final LongConsumer leaderless;
     private final List<Runnable> successionListeners = new CopyOnWriteArrayList<>();
     private volatile long endedTerm;
@@ -40,27 +46,24 @@ public final class Leadership {
     private long stoppedAt;
 
     /**
+     * Of a node without a network and without metrics.
+     *
      * @param self the id of this node
-     * @param nodeIds gives the id of a member
      */
-    public Leadership(Scheduler scheduler, String self, Function<PeerId, @Nullable String> nodeIds) {
-        this(scheduler, self, nodeIds, () -> 0, nanos -> {});
+    public Leadership(Scheduler scheduler, String self, NodeIds nodeIds) {
+        this(scheduler, self, nodeIds, new LeaderConnection(scheduler), nanos -> {});
     }
 
     /**
-     * @param heardAt when this node last heard a leader, by {@link Scheduler#nanoTime}; 0 if never
+     * @param connection knows when this node last heard a leader
      * @param leaderless receives for how many nanoseconds there was no leader, each time that this node becomes leader
      */
     public Leadership(
-            Scheduler scheduler,
-            String self,
-            Function<PeerId, @Nullable String> nodeIds,
-            LongSupplier heardAt,
-            LongConsumer leaderless) {
+            Scheduler scheduler, String self, NodeIds nodeIds, LeaderConnection connection, LongConsumer leaderless) {
         this.scheduler = scheduler;
         this.self = self;
         this.nodeIds = nodeIds;
-        this.heardAt = heardAt;
+        this.connection = connection;
         this.leaderless = leaderless;
     }
 
@@ -95,7 +98,7 @@ public final class Leadership {
             LOG.info("{} became leader of term {}", self, newTerm);
             return;
         }
-        long heard = heardAt.getAsLong();
+        long heard = connection.heardAt();
         long lostAt = heard == 0 || (stoppedAt != 0 && stoppedAt - heard > 0) ? stoppedAt : heard;
         long nanos = scheduler.nanoTime() - lostAt;
         leaderless.accept(nanos);
@@ -176,7 +179,7 @@ public final class Leadership {
 
     /** The node id of a peer, null when there is none or it is not a member. */
     @Nullable String nodeId(@Nullable PeerId peer) {
-        return peer == null || peer.isEmpty() ? null : nodeIds.apply(peer);
+        return peer == null || peer.isEmpty() ? null : nodeIds.nodeId(peer);
     }
 
     private String name(@Nullable PeerId peer) {

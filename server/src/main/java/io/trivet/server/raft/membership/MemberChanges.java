@@ -20,8 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +32,8 @@ import org.slf4j.LoggerFactory;
 final class MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
 
-    private final Supplier<Membership> members;
-    private final IntSupplier level;
+    private final Members members;
+    private final ClusterLevel level;
     private final Leadership leadership;
     private final VoterReconciler reconciler;
     private final ClusterProbe probe;
@@ -43,14 +41,10 @@ final class MemberChanges {
     private final Executor thread;
     private String lastRefusal = "";
 
-    /**
-     * @param members the members in the log or, while it has none, those that formed the cluster
-     * @param level the cluster's level
-     * @param thread the reconciler's, which JRaft may block
-     */
+    /** @param thread the reconciler's, which JRaft may block */
     MemberChanges(
-            Supplier<Membership> members,
-            IntSupplier level,
+            Members members,
+            ClusterLevel level,
             Leadership leadership,
             VoterReconciler reconciler,
             ClusterProbe probe,
@@ -184,7 +178,7 @@ final class MemberChanges {
 
     /** Also logs the refusal here, once, because a node of the first release ignores the answer. */
     private void requireLevel(Newcomer asking) {
-        int needed = level.getAsInt();
+        int needed = level.current();
         if (asking.level() >= needed) {
             return;
         }
@@ -206,7 +200,7 @@ final class MemberChanges {
         if (!leadership.isEstablished()) {
             throw FailureException.noLeader("this node does not lead");
         }
-        Membership now = members.get();
+        Membership now = members.current();
         if (now.index() == 0) {
             throw MemberRefusal.CHANGE_UNDER_WAY.because("the cluster is just being formed");
         }
@@ -252,7 +246,7 @@ final class MemberChanges {
 
     private CompletableFuture<Void> change(Membership next, Deadline deadline) {
         Command.ChangeMembers command = new Command.ChangeMembers(next);
-        if (command.level() > level.getAsInt()) {
+        if (command.level() > level.current()) {
             throw FailureException.noLeader("this node does not lead yet");
         }
         return proposer.proposeHere(command, deadline).thenAccept(outcome -> {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * that was added later uses the list in its configuration until it has the log, since the founders may have moved.
  * Thread-safe.
  */
-public final class Members {
+public final class Members implements Leadership.NodeIds {
     private final Store store;
     private final Formation formation;
     private final String instance;
@@ -68,6 +68,7 @@ public final class Members {
     }
 
     /** The node id of a peer, null when there is none or it is not a member. */
+    @Override
     public @Nullable String nodeId(@Nullable PeerId peer) {
         return peer == null ? null : addressed().ids.get(peer);
     }

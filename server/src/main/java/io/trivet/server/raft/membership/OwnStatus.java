@@ -1,15 +1,14 @@
 package io.trivet.server.raft.membership;
 
 import com.alipay.sofa.jraft.Node;
-import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
-import java.util.function.Supplier;
 
 /** This node's status, as it reports it to other members. Thread-safe; does not block. */
-final class OwnStatus implements Supplier<MemberStatus> {
+public final class OwnStatus implements OwnCondition {
     private final Node node;
     private final CachedRaftState raftState;
     private final Leadership leadership;
@@ -17,15 +16,12 @@ final class OwnStatus implements Supplier<MemberStatus> {
     private final Store store;
     private final String version;
     private final boolean holdsLevel;
-    private final Supplier<String> shortage;
-    private final Supplier<Loading> loading;
+    private final RaftStorage storage;
 
     /**
      * @param founder whether this node was one of those that formed the cluster
      * @param holdsLevel whether this node understands no higher level than the cluster has, as far as others know. So no leader
      *     raises it
-     * @param shortage why this node has no space for more data; empty when it has
-     * @param loading how much of its data has arrived
      */
     OwnStatus(
             Node node,
@@ -35,8 +31,7 @@ final class OwnStatus implements Supplier<MemberStatus> {
             Store store,
             String version,
             boolean holdsLevel,
-            Supplier<String> shortage,
-            Supplier<Loading> loading) {
+            RaftStorage storage) {
         this.node = node;
         this.raftState = raftState;
         this.leadership = leadership;
@@ -44,11 +39,19 @@ final class OwnStatus implements Supplier<MemberStatus> {
         this.store = store;
         this.version = version;
         this.holdsLevel = holdsLevel;
-        this.shortage = shortage;
-        this.loading = loading;
+        this.storage = storage;
     }
 
     @Override
+    public String shortage() {
+        return storage.shortage();
+    }
+
+    @Override
+    public int clusterLevel() {
+        return store.level();
+    }
+
     public MemberStatus get() {
         return new MemberStatus(
                 role(),
@@ -61,9 +64,9 @@ final class OwnStatus implements Supplier<MemberStatus> {
                 holdsLevel && store.revision() > 0
                         ? store.level()
                         : Level.NEWEST, // a new cluster has nothing to go back to
-                store.level(),
-                shortage.get(),
-                loading.get());
+                clusterLevel(),
+                shortage(),
+                storage.loading());
     }
 
     private Role role() {

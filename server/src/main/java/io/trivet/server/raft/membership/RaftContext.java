@@ -5,12 +5,10 @@ import com.alipay.sofa.jraft.core.StateLock;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.peer.ClusterStatus;
-import io.trivet.server.raft.peer.Loading;
-import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * The cluster as this node knows it: its members, its leader, and how the members do. Thread-safe.
@@ -29,14 +27,12 @@ public record RaftContext(
         Members members,
         Leadership leadership,
         CachedRaftState raftState,
-        Supplier<MemberStatus> status,
+        OwnStatus status,
         ClusterProbe probe,
         ClusterSpace space) {
     /**
      * @param jraft runs already
      * @param version of this software, which other members see
-     * @param shortage why this node has no space for more data; empty when it has
-     * @param loading how much of its data has arrived, while the leader sends it
      */
     public static RaftContext open(
             Scheduler scheduler,
@@ -47,17 +43,15 @@ public record RaftContext(
             Leadership leadership,
             Store store,
             String version,
-            Supplier<String> shortage,
-            Supplier<Loading> loading) {
+            RaftStorage storage) {
         String self = config.nodeId();
         CachedRaftState raftState =
                 new CachedRaftState(scheduler, jraft, StateLock.forReading(jraft), CachedRaftState.MAX_AGE);
         boolean founder = !members.firstVoters().isEmpty();
         boolean holdsLevel = config.raft().holdLevel();
-        OwnStatus status =
-                new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, shortage, loading);
+        OwnStatus status = new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, storage);
         ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status);
-        ClusterSpace space = new ClusterSpace(self, shortage, store::level, leadership, probe::ask);
+        ClusterSpace space = new ClusterSpace(self, status, leadership, probe::ask);
         return new RaftContext(scheduler, self, jraft, transport, members, leadership, raftState, status, probe, space);
     }
 

@@ -8,7 +8,6 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,9 +47,8 @@ public final class VoterReconciler implements Runnable {
 
     private final Scheduler scheduler;
     private final Node node;
-    private final Supplier<Membership> desired;
+    private final MemberSource source;
     private final Leadership leadership;
-    private final Function<Member, MemberStatus> status;
     private final Proposer proposer;
     private final Executor thread;
 
@@ -62,24 +59,18 @@ public final class VoterReconciler implements Runnable {
     private long retryAt;
     private String lastWarning = "";
 
-    /**
-     * @param desired the members in the log or, while it has none, those that formed the cluster
-     * @param status asks a member for it; may block for a second
-     * @param thread runs everything here, {@link #run} included
-     */
+    /** @param thread runs everything here, {@link #run} included */
     public VoterReconciler(
             Scheduler scheduler,
             Node node,
-            Supplier<Membership> desired,
+            MemberSource source,
             Leadership leadership,
-            Function<Member, MemberStatus> status,
             Proposer proposer,
             Executor thread) {
         this.scheduler = scheduler;
         this.node = node;
-        this.desired = desired;
+        this.source = source;
         this.leadership = leadership;
-        this.status = status;
         this.proposer = proposer;
         this.thread = thread;
         this.retryAt = scheduler.nanoTime();
@@ -156,7 +147,7 @@ public final class VoterReconciler implements Runnable {
             try {
                 long term = leadership.leadingTerm();
                 Set<PeerId> voters = currentVoters();
-                Membership members = desired.get();
+                Membership members = source.current();
                 stableVoters = stableVoters(term, voters, members);
                 if (scheduler.nanoTime() - retryAt >= 0) {
                     CompletableFuture<Void> next = next(members, voters);
@@ -178,7 +169,9 @@ public final class VoterReconciler implements Runnable {
      * cluster no other would follow. One that lacks entries will answer for those, and more would get the log cut under it.
      */
     private void remind() {
-        if (newVoter != null && reminder.isDone() && status.apply(newVoter).appliedIndex() >= node.getLastLogIndex()) {
+        if (newVoter != null
+                && reminder.isDone()
+                && source.statusOf(newVoter).appliedIndex() >= node.getLastLogIndex()) {
             reminder = proposer.proposeHere(new Command.Compact(0), Deadline.after(PROPOSAL, scheduler));
         }
     }
@@ -292,7 +285,7 @@ public final class VoterReconciler implements Runnable {
         for (Member member : members.members()) {
             if (!member.instance().isEmpty()
                     && !(member.observer() ? observers : voters).contains(Members.peerId(member))
-                    && (member.observer() || status.apply(member).role() != Role.UNREACHABLE)) {
+                    && (member.observer() || source.statusOf(member).role() != Role.UNREACHABLE)) {
                 return member.observer() ? addObserver(member) : addVoter(member);
             }
         }

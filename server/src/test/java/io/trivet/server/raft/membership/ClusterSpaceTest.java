@@ -15,25 +15,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class ClusterSpaceTest {
+class ClusterSpaceTest implements OwnCondition {
     private final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
     private String own = "";
     private MemberStatus other = status("");
     private int level = 2;
-    private final ClusterSpace space = new ClusterSpace(
-            "n1", () -> own, () -> level, leadership, () -> CompletableFuture.completedFuture(found()));
+    private final ClusterSpace space =
+            new ClusterSpace("n1", this, leadership, () -> CompletableFuture.completedFuture(found()));
 
     @Test
     void when_aMemberHasNoSpace_then_theLeaderKnows() {
         leadership.started(1);
-        assertEquals("", shortage());
+        assertEquals("", look());
         other = status("its disk is full");
-        assertEquals("n2 has no space for more data: its disk is full", shortage());
+        assertEquals("n2 has no space for more data: its disk is full", look());
         own = "its disk is full too";
-        assertEquals("n1 has no space for more data: its disk is full too", shortage());
+        assertEquals("n1 has no space for more data: its disk is full too", look());
         own = "";
         other = MemberStatus.UNREACHABLE;
-        assertEquals("", shortage(), "who does not answer has no say");
+        assertEquals("", look(), "who does not answer has no say");
     }
 
     /** It takes no entries, like one that is down. */
@@ -41,20 +41,20 @@ class ClusterSpaceTest {
     void when_aMemberHasNoSpaceForASnapshot_then_writesGoOn() {
         leadership.started(1);
         other = new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, "too large", new Loading(0, 100));
-        assertEquals("", shortage());
+        assertEquals("", look());
     }
 
     /** It may not have applied what was sent before, and a repeat of that is not to be refused. */
     @Test
     void when_thisNodeDoesNotLead_then_itHasNoSay() {
         own = "its disk is full";
-        assertEquals("", shortage());
+        assertEquals("", look());
         leadership.started(1);
         other = status("its disk is full");
-        shortage();
+        look();
         leadership.stopped(Status.OK());
         own = "";
-        shortage();
+        look();
         leadership.started(2);
         assertEquals("", space.shortage(), "what others said before is forgotten");
     }
@@ -65,10 +65,20 @@ class ClusterSpaceTest {
         leadership.started(1);
         level = 1;
         own = "its disk is full";
-        assertEquals("", shortage());
+        assertEquals("", look());
     }
 
-    private String shortage() {
+    @Override
+    public String shortage() {
+        return own;
+    }
+
+    @Override
+    public int clusterLevel() {
+        return level;
+    }
+
+    private String look() {
         space.run();
         return space.shortage();
     }

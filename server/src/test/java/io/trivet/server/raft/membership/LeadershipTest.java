@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.raft.peer.TestMembers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +35,8 @@ class LeadershipTest {
     void when_aNodeBecomesLeader_then_itTellsForHowLongNobodyLed() {
         List<Long> leaderless = new ArrayList<>();
         ManualScheduler clock = new ManualScheduler();
-        long heardAt = clock.nanoTime();
-        Leadership leadership = new Leadership(clock, "n1", peer -> "n2", () -> heardAt, leaderless::add);
+        Leadership leadership =
+                new Leadership(clock, "n1", peer -> "n2", TestMembers.leaderHeardNow(clock), leaderless::add);
         leadership.started(1);
         assertEquals(List.of(), leaderless, "there was no leader before");
         clock.advance(Duration.ofSeconds(2));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which steps the leader takes, and what whoever asked is told. JRaft itself is played by a proxy. */
-class VoterReconcilerTest {
+class VoterReconcilerTest implements MemberSource {
     private static final PeerId PEER1 = new PeerId("127.0.0.1", 1);
     private static final PeerId PEER2 = new PeerId("127.0.0.1", 2);
     private static final PeerId PEER3 = new PeerId("127.0.0.1", 3);
@@ -75,16 +75,25 @@ class VoterReconcilerTest {
     private final VoterReconciler reconciler = new VoterReconciler(
             clock,
             jraft,
-            () -> desired,
+            this,
             leadership,
-            member -> reachable
-                    ? new MemberStatus(Role.LEARNER, 1, "n1", appliedThere, appliedThere, 0, "test", 1, 1, "")
-                    : MemberStatus.UNREACHABLE,
             (command, deadline) -> {
                 proposed.add(command);
                 return new CompletableFuture<>();
             },
             Runnable::run);
+
+    @Override
+    public Membership current() {
+        return desired;
+    }
+
+    @Override
+    public MemberStatus statusOf(Member member) {
+        return reachable
+                ? new MemberStatus(Role.LEARNER, 1, "n1", appliedThere, appliedThere, 0, "test", 1, 1, "")
+                : MemberStatus.UNREACHABLE;
+    }
 
     @BeforeEach
     void lead() {

@@ -2,8 +2,10 @@ package io.trivet.server.raft.peer;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.FreePorts;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.transport.IoThreads;
@@ -24,6 +26,13 @@ public final class TestMembers implements AutoCloseable {
 
     public static Address freeAddress() {
         return new Address("127.0.0.1", FreePorts.one());
+    }
+
+    /** A connection over which a leader has just sent a heartbeat. */
+    public static LeaderConnection leaderHeardNow(Scheduler scheduler) {
+        LeaderConnection connection = new LeaderConnection(scheduler);
+        connection.received(new LeaderConnection.Inbound(), AppendEntriesRequest.getDefaultInstance());
+        return connection;
     }
 
     /** Has a member answer at an address where nobody listens. */

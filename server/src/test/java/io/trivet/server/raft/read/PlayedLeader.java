@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.membership.MemberSource;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.Member;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What a leader knows of its term, its voters and its commit index. JRaft is played by a proxy. */
-final class PlayedLeader {
+final class PlayedLeader implements MemberSource {
     final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
     List<PeerId> voting = peers(1, 2, 3);
     Membership members = members("a", "b", "c");
@@ -31,9 +32,8 @@ final class PlayedLeader {
     final VoterReconciler reconciler = new VoterReconciler(
             SystemScheduler.INSTANCE,
             jraft,
-            () -> members,
+            this,
             leadership,
-            member -> MemberStatus.UNREACHABLE,
             (command, deadline) -> CompletableFuture.failedFuture(new AssertionError(command)),
             Runnable::run);
 
@@ -50,6 +50,16 @@ final class PlayedLeader {
     private long commitIndex() {
         whenIndexIsRead.run();
         return commitIndex;
+    }
+
+    @Override
+    public Membership current() {
+        return members;
+    }
+
+    @Override
+    public MemberStatus statusOf(Member member) {
+        return MemberStatus.UNREACHABLE;
     }
 
     static List<PeerId> peers(int... ports) {
