@@ -234,7 +234,7 @@ public final class RaftService implements AutoCloseable {
             peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, folder.identity()));
             begun.started();
             memberThread.every(MEMBER_CHECK_INTERVAL, admin.voters());
-            reads.keepFresh(scheduler, config.raft().freshnessProbeInterval(), timer);
+            reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
             timer.every(Duration.ofSeconds(1), level);
             timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
                 context.space().run();

@@ -1,12 +1,12 @@
 package io.trivet.server.raft.read;
 
+import com.alipay.sofa.jraft.Node;
 import io.trivet.server.concurrent.TimerThread;
-import java.util.concurrent.CompletableFuture;
+import io.trivet.server.raft.storage.LogState;
+import io.trivet.statemachine.Store;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Asks the leader for its commit index when it has nothing further to send. A JRaft follower learns it only from the next entries or the
@@ -16,25 +16,26 @@ final class CommitProbe {
     /** The leader needs about as long until it has heard from a majority. Under load, further entries bring the commit index along. */
     private static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
-    private final BooleanSupplier isNeeded;
-    private final LongSupplier commitIndex;
-    private final Supplier<CompletableFuture<Void>> ask;
+    private final Node node;
+    private final Store store;
+    private final LogState log;
+    private final ReadBarrier barrier;
+    private final Duration timeout;
     private final TimerThread timer;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile long lastSynced;
 
     /**
-     * @param isNeeded whether this node follows, and clients wait for changes; must not block
-     * @param ask raises the commit index to the leader's
+     * @param store knows whether clients wait for changes
+     * @param barrier its round raises the commit index to the leader's
+     * @param timeout of such a round
      */
-    CommitProbe(
-            BooleanSupplier isNeeded,
-            LongSupplier commitIndex,
-            Supplier<CompletableFuture<Void>> ask,
-            TimerThread timer) {
-        this.isNeeded = isNeeded;
-        this.commitIndex = commitIndex;
-        this.ask = ask;
+    CommitProbe(Node node, Store store, LogState log, ReadBarrier barrier, Duration timeout, TimerThread timer) {
+        this.node = node;
+        this.store = store;
+        this.log = log;
+        this.barrier = barrier;
+        this.timeout = timeout;
         this.timer = timer;
     }
 
@@ -45,17 +46,17 @@ final class CommitProbe {
     }
 
     private void checkSoon(long index) {
-        if (isNeeded.getAsBoolean() && running.compareAndSet(false, true)) {
+        if (store.isAwaited() && !node.isLeader(false) && running.compareAndSet(false, true)) {
             timer.after(DELAY_NANOS, () -> check(index));
         }
     }
 
     private void check(long index) {
-        if (commitIndex.getAsLong() >= index) {
+        if (log.commitIndex() >= index) {
             goOn();
             return;
         }
-        ask.get().whenComplete((done, failure) -> {
+        barrier.probe(timeout).whenComplete((done, failure) -> {
             if (failure == null) {
                 goOn();
             } else { // the next leader will send entries
@@ -67,7 +68,7 @@ final class CommitProbe {
     private void goOn() {
         running.set(false);
         long last = lastSynced;
-        if (commitIndex.getAsLong() < last) {
+        if (log.commitIndex() < last) {
             checkSoon(last);
         }
     }

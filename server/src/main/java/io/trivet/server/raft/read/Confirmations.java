@@ -4,8 +4,7 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
-import io.trivet.server.raft.storage.RaftStorage;
-import java.util.function.LongSupplier;
+import io.trivet.server.raft.storage.LogState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,30 +20,19 @@ final class Confirmations {
     private final String self;
     private final Leadership leadership;
     private final VoterReconciler reconciler;
-    private final LongSupplier term;
-    private final LongSupplier commitIndex;
+    private final LogState log;
 
-    /**
-     * @param self this node's instance
-     * @param term the term that this node is in; see {@link RaftStorage#term}
-     * @param commitIndex must not lag
-     */
-    Confirmations(
-            String self,
-            Leadership leadership,
-            VoterReconciler reconciler,
-            LongSupplier term,
-            LongSupplier commitIndex) {
+    /** @param self this node's instance */
+    Confirmations(String self, Leadership leadership, VoterReconciler reconciler, LogState log) {
         this.self = self;
         this.leadership = leadership;
         this.reconciler = reconciler;
-        this.term = term;
-        this.commitIndex = commitIndex;
+        this.log = log;
     }
 
     /** This node's instance and term. */
     public Confirmation own() {
-        return new Confirmation(self, term.getAsLong());
+        return new Confirmation(self, log.term());
     }
 
     /**
@@ -53,7 +41,7 @@ final class Confirmations {
      */
     @Nullable ReadIndex unconfirmed() {
         long leading = leadership.leadingTerm();
-        return reconciler.areTwoMajority(leading) ? new ReadIndex(commitIndex.getAsLong(), leading) : null;
+        return reconciler.areTwoMajority(leading) ? new ReadIndex(log.commitIndex(), leading) : null;
     }
 
     /**
@@ -65,7 +53,7 @@ final class Confirmations {
         return voter.term() == index.term()
                 && reconciler.areMajority(index.term(), self, voter.instance())
                 // Then the index was taken in this term, and does not come from a later leader.
-                && term.getAsLong() == index.term();
+                && log.term() == index.term();
     }
 
     /** The read index for a follower whose request confirms the leadership; null when a heartbeat round is needed. */

@@ -1,9 +1,11 @@
 package io.trivet.server.raft.read;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
@@ -16,8 +18,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A follower's read-index round: it sends the leader its {@link Confirmation}, gets the read index, and waits until
@@ -26,49 +26,48 @@ import org.jspecify.annotations.Nullable;
  * <p>JRaft has such a request too, but it passes through a queue, JRaft's lock and a thread pool, and the leader runs a
  * heartbeat round for each.
  */
-final class FollowerRound {
+final class FollowerRound implements ReadRound.Follower {
     private final Scheduler scheduler;
-    private final Supplier<Confirmation> own;
+    private final Confirmations confirmations;
+    private final Members members;
     private final PeerTransport transport;
     private final CommitIndexAdvancer commitIndexAdvancer;
     private final AppliedWaiters appliedIndexes;
     private final Duration timeout;
 
     /**
-     * @param own this node's current instance and term
      * @param commitIndexAdvancer receives the commit index that the leader sends
      * @param appliedIndexes waits for an applied index of this node's store
      * @param timeout after which a round without an answer has failed
      */
     FollowerRound(
             Scheduler scheduler,
-            Supplier<Confirmation> own,
+            Confirmations confirmations,
+            Members members,
             PeerTransport transport,
             CommitIndexAdvancer commitIndexAdvancer,
             AppliedWaiters appliedIndexes,
             Duration timeout) {
         this.scheduler = scheduler;
-        this.own = own;
+        this.confirmations = confirmations;
+        this.members = members;
         this.transport = transport;
         this.commitIndexAdvancer = commitIndexAdvancer;
         this.appliedIndexes = appliedIndexes;
         this.timeout = timeout;
     }
 
-    /**
-     * Runs a round. The result is {@link Result#RETRY} when the supposed leader does not lead or cannot be reached.
-     *
-     * @param leader null when it is no member that this node knows
-     */
-    public void start(@Nullable Address leader, Consumer<Result> done) {
-        if (leader == null) {
+    @Override
+    public void start(PeerId leader, Consumer<Result> done) {
+        Address address = members.raftAddress(leader);
+        if (address == null) { // it is no member that this node knows
             done.accept(Result.RETRY);
             return;
         }
         Deadline deadline = Deadline.after(timeout, scheduler);
-        byte[] question = PeerCodec.encode(own.get());
+        byte[] question = PeerCodec.encode(confirmations.own());
         transport
-                .ask(leader, PeerRequest.Kind.READ_INDEX, question, deadline)
+                .ask(address, PeerRequest.Kind.READ_INDEX, question, deadline)
                 .thenCompose(response -> applied(response, deadline))
                 .whenComplete((applied, failure) -> done.accept(failure == null ? Result.CONFIRMED : Result.RETRY));
     }

@@ -1,7 +1,5 @@
 package io.trivet.server.raft.read;
 
-import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,27 +11,25 @@ final class FreshnessProbe {
     /** How soon to look again while there is no fresh confirmation. */
     static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
-    private final Scheduler scheduler;
-    private final Reads reads;
+    private final ReadBarrier barrier;
     private final Duration interval;
     private CompletableFuture<?> probing = CompletableFuture.completedFuture(null);
 
     /** @param interval how old the last confirmation may become */
-    FreshnessProbe(Scheduler scheduler, Reads reads, Duration interval) {
-        this.scheduler = scheduler;
-        this.reads = reads;
+    FreshnessProbe(ReadBarrier barrier, Duration interval) {
+        this.barrier = barrier;
         this.interval = interval;
     }
 
     /** Starts a probe if it is time. Returns how long until it has to be called again. */
     Duration check() {
-        Duration staleness = reads.staleness();
+        Duration staleness = barrier.staleness();
         Duration left = staleness == null ? Duration.ZERO : interval.minus(staleness);
         if (left.compareTo(RETRY_INTERVAL) > 0) {
             return left;
         }
         if (probing.isDone() && (staleness == null || left.isNegative())) {
-            probing = reads.readBarrier(Deadline.after(interval, scheduler), Runnable::run);
+            probing = barrier.probe(interval);
         }
         return RETRY_INTERVAL;
     }

@@ -3,6 +3,7 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,8 @@ final class LeaderRound implements ReadBarrier.Round {
 
     private final Scheduler scheduler;
     private final Confirmations confirmations;
-    private final Supplier<List<Address>> others;
+    private final Members members;
+    private final String self;
     private final PeerTransport transport;
     private final AppliedWaiters appliedIndexes;
     private final Duration patience;
@@ -45,7 +46,7 @@ final class LeaderRound implements ReadBarrier.Round {
     private volatile long racedAt;
 
     /**
-     * @param others the other members
+     * @param self the id of this node
      * @param appliedIndexes waits for an applied index of this node's store
      * @param patience how long to wait for an answer; without one the round has failed
      * @param timeout how long to wait for the store
@@ -53,14 +54,16 @@ final class LeaderRound implements ReadBarrier.Round {
     LeaderRound(
             Scheduler scheduler,
             Confirmations confirmations,
-            Supplier<List<Address>> others,
+            Members members,
+            String self,
             PeerTransport transport,
             AppliedWaiters appliedIndexes,
             Duration patience,
             Duration timeout) {
         this.scheduler = scheduler;
         this.confirmations = confirmations;
-        this.others = others;
+        this.members = members;
+        this.self = self;
         this.transport = transport;
         this.appliedIndexes = appliedIndexes;
         this.patience = patience;
@@ -119,7 +122,7 @@ final class LeaderRound implements ReadBarrier.Round {
             return List.of(known);
         }
         racedAt = now;
-        return others.get();
+        return members.otherVoters(self);
     }
 
     private boolean isConfirmed(ReadIndex index, PeerResponse response) {

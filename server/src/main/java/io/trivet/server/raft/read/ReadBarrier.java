@@ -88,6 +88,13 @@ final class ReadBarrier {
         return future;
     }
 
+    /** Has a round confirmed although no client reads. Fails as {@link #await}, and after the timeout. */
+    CompletableFuture<Void> probe(Duration timeout) {
+        Deadline deadline = Deadline.after(timeout, scheduler);
+        return deadline.bound(
+                await(deadline, Runnable::run), () -> FailureException.late("no round was confirmed in time"));
+    }
+
     /** An upper bound for how stale the store is: the age of the last confirmed round; null before the first one. */
     @Nullable Duration staleness() {
         return everConfirmed ? Duration.ofNanos(scheduler.nanoTime() - confirmedAt) : null;

@@ -3,24 +3,28 @@ package io.trivet.server.raft.read;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One read-index round. A follower asks the leader. The leader asks another voter and, if that does not confirm, has JRaft
  * ask a majority. Thread-safe.
  */
 final class ReadRound implements ReadBarrier.Round {
+    /** The round of a follower: {@link FollowerRound}, or one that a test plays. */
+    interface Follower {
+        /** The result is {@link Result#RETRY} when the supposed leader does not lead or cannot be reached. */
+        void start(PeerId leader, Consumer<Result> done);
+    }
+
     private final Scheduler scheduler;
     private final Node node;
-    private final Supplier<@Nullable PeerId> leader;
-    private final BiConsumer<PeerId, Consumer<Result>> askLeader;
+    private final CachedRaftState raftState;
+    private final Follower followerRound;
     private final ReadBarrier.Round leaderRound;
     private final ReadBarrier.Round jraftRound;
     private final BooleanSupplier stopped;
@@ -29,7 +33,6 @@ final class ReadRound implements ReadBarrier.Round {
     private volatile CompletableFuture<Result> running = new CompletableFuture<>();
 
     /**
-     * @param askLeader runs a follower's round, given the leader
      * @param leaderRound runs a leader's round without JRaft
      * @param jraftRound runs one with JRaft, when that has not confirmed
      * @param stopped whether this node must not serve reads any more
@@ -38,16 +41,16 @@ final class ReadRound implements ReadBarrier.Round {
     ReadRound(
             Scheduler scheduler,
             Node node,
-            Supplier<@Nullable PeerId> leader,
-            BiConsumer<PeerId, Consumer<Result>> askLeader,
+            CachedRaftState raftState,
+            Follower followerRound,
             ReadBarrier.Round leaderRound,
             ReadBarrier.Round jraftRound,
             BooleanSupplier stopped,
             Duration patience) {
         this.scheduler = scheduler;
         this.node = node;
-        this.leader = leader;
-        this.askLeader = askLeader;
+        this.raftState = raftState;
+        this.followerRound = followerRound;
         this.leaderRound = leaderRound;
         this.jraftRound = jraftRound;
         this.stopped = stopped;
@@ -64,14 +67,14 @@ final class ReadRound implements ReadBarrier.Round {
         CompletableFuture<Result> round = new CompletableFuture<>();
         round.thenAccept(result -> done.accept(stopped.getAsBoolean() ? Result.STOPPING : result));
         running = round; // before the leader is read, so that a later one ends the round
-        PeerId known = leader.get();
+        PeerId known = raftState.leader();
         if (known == null) {
             round.complete(withoutLeader());
             return;
         }
         leaderSeenAt = scheduler.nanoTime();
         if (!node.isLeader(false)) {
-            askLeader.accept(known, round::complete);
+            followerRound.start(known, round::complete);
         } else {
             leaderRound.start(result -> {
                 if (result == Result.CONFIRMED) {

@@ -1,8 +1,6 @@
 package io.trivet.server.raft.read;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.core.CommitIndex;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
@@ -11,19 +9,19 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,30 +33,30 @@ public final class Reads {
     private static final Duration VOTER_PATIENCE = Duration.ofMillis(20);
 
     private final Node node;
-    private final Supplier<@Nullable PeerId> leader;
+    private final CachedRaftState raftState;
     private final Store store;
     private final ReadBarrier barrier;
     private final Confirmations confirmations;
     private final AppliedProgress progress;
-    private final LongSupplier lastSynced;
+    private final CommitIndexAdvancer advancer;
     private final ReadMetrics metrics;
 
     private Reads(
             Node node,
-            Supplier<@Nullable PeerId> leader,
+            CachedRaftState raftState,
             Store store,
             ReadBarrier barrier,
             Confirmations confirmations,
             AppliedProgress progress,
-            LongSupplier lastSynced,
+            CommitIndexAdvancer advancer,
             ReadMetrics metrics) {
         this.node = node;
-        this.leader = leader;
+        this.raftState = raftState;
         this.store = store;
         this.barrier = barrier;
         this.confirmations = confirmations;
         this.progress = progress;
-        this.lastSynced = lastSynced;
+        this.advancer = advancer;
         this.metrics = metrics;
     }
 
@@ -80,20 +78,21 @@ public final class Reads {
         Scheduler scheduler = context.scheduler();
         Node jraft = context.jraft();
         Members members = context.members();
-        CommitIndex commitIndex = new CommitIndex(jraft);
-        Confirmations confirmations =
-                new Confirmations(members.instance(), context.leadership(), voters, storage::term, commitIndex::get);
+        CommitIndexAdvancer advancer = storage.commitIndexAdvancer();
+        Confirmations confirmations = new Confirmations(members.instance(), context.leadership(), voters, storage);
         FollowerRound followerRound = new FollowerRound(
                 scheduler,
-                confirmations::own,
+                confirmations,
+                members,
                 context.transport(),
-                storage.commitIndexAdvancer(),
+                advancer,
                 progress.indexes(),
                 config.readRoundTimeout());
         LeaderRound leaderRound = new LeaderRound(
                 scheduler,
                 confirmations,
-                () -> members.otherVoters(context.self()),
+                members,
+                context.self(),
                 context.transport(),
                 progress.indexes(),
                 VOTER_PATIENCE,
@@ -103,8 +102,8 @@ public final class Reads {
         ReadRound round = new ReadRound(
                 scheduler,
                 jraft,
-                context.raftState()::leader,
-                (leader, done) -> followerRound.start(members.raftAddress(leader), done),
+                context.raftState(),
+                followerRound,
                 leaderRound,
                 jraftRound,
                 stopped,
@@ -112,28 +111,14 @@ public final class Reads {
         context.leadership().onSuccession(round::leaderReplaced);
         ReadMetrics readMetrics = new ReadMetrics(metrics);
         ReadBarrier barrier = new ReadBarrier(scheduler, readMetrics.timed(scheduler, round), timer::soon);
-        Reads reads = new Reads(
-                jraft,
-                context.raftState()::leader,
-                store,
-                barrier,
-                confirmations,
-                progress,
-                storage.commitIndexAdvancer()::lastSynced,
-                readMetrics);
-
-        CommitProbe commitProbe = new CommitProbe(
-                () -> store.isAwaited() && !jraft.isLeader(false),
-                commitIndex::get,
-                () -> reads.readBarrier(Deadline.after(config.readRoundTimeout(), scheduler), Runnable::run),
-                timer);
-        storage.commitIndexAdvancer().listen(commitProbe::synced);
-        return reads;
+        CommitProbe commitProbe = new CommitProbe(jraft, store, storage, barrier, config.readRoundTimeout(), timer);
+        advancer.listen(commitProbe::synced);
+        return new Reads(jraft, context.raftState(), store, barrier, confirmations, progress, advancer, readMetrics);
     }
 
     /** Confirms a read from now on whenever none was confirmed for an interval. */
-    public void keepFresh(Scheduler scheduler, Duration interval, TimerThread timer) {
-        timer.repeat(FreshnessProbe.RETRY_INTERVAL, new FreshnessProbe(scheduler, this, interval)::check);
+    public void keepFresh(Duration interval, TimerThread timer) {
+        timer.repeat(FreshnessProbe.RETRY_INTERVAL, new FreshnessProbe(barrier, interval)::check);
     }
 
     /** See {@link ReplicatedLog#readBarrier}. */
@@ -143,7 +128,7 @@ public final class Reads {
 
     /** A client goes to another node if this one has no leader, but not because it gave a call too little time. */
     private FailureException late() {
-        return leader.get() == null
+        return raftState.leader() == null
                 ? FailureException.noLeader("the cluster has no leader now")
                 : FailureException.late("the leader did not confirm the read within the request's timeout");
     }
@@ -184,7 +169,7 @@ public final class Reads {
      */
     public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = confirmations.own().term();
-        long last = lastSynced.getAsLong();
+        long last = advancer.lastSynced();
         if (node.isLeader(false) || progress.hasApplied(last)) {
             return CompletableFuture.completedFuture(store.revision());
         }

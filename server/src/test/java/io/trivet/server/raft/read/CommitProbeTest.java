@@ -2,27 +2,59 @@ package io.trivet.server.raft.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.alipay.sofa.jraft.Node;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.raft.read.ReadBarrier.Result;
+import io.trivet.server.raft.storage.PlayedLog;
+import io.trivet.statemachine.ChangeListener;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-class CommitProbeTest {
+class CommitProbeTest implements ChangeListener {
     private final ManualScheduler clock = new ManualScheduler();
-    private final List<CompletableFuture<Void>> questions = new ArrayList<>();
-    private long commitIndex;
-    private boolean isNeeded = true;
+    private final List<Consumer<Result>> questions = new ArrayList<>();
+    private final PlayedLog log = new PlayedLog();
+    private boolean isAwaiting = true;
+    private boolean leads;
+    private Store store;
+    private CommitProbe probe;
 
-    private final CommitProbe probe =
-            new CommitProbe(() -> isNeeded, () -> commitIndex, this::ask, clock.timer("test"));
-
-    private CompletableFuture<Void> ask() {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
-        questions.add(answer);
-        return answer;
+    @BeforeEach
+    void open(@TempDir Path folder) {
+        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        store.listen(this);
+        Node jraft = (Node) Proxy.newProxyInstance(
+                Node.class.getClassLoader(), new Class<?>[] {Node.class}, (proxy, method, arguments) -> leads);
+        ReadBarrier barrier = new ReadBarrier(clock, questions::add, Runnable::run);
+        probe = new CommitProbe(jraft, store, log, barrier, Duration.ofSeconds(1), clock.timer("test"));
     }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Override
+    public boolean isAwaiting() {
+        return isAwaiting;
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes) {}
+
+    @Override
+    public void replaced() {}
 
     /** How often the leader was asked, a moment later. */
     private int asked() {
@@ -36,21 +68,26 @@ class CommitProbeTest {
         assertEquals(1, asked());
         probe.synced(7);
         assertEquals(1, asked(), "one question at a time");
-        commitIndex = 5;
-        questions.get(0).complete(null);
+        log.commitIndex = 5;
+        questions.get(0).accept(Result.CONFIRMED);
         assertEquals(2, asked(), "of the entries that have come meanwhile");
-        commitIndex = 7;
-        questions.get(1).complete(null);
+        log.commitIndex = 7;
+        questions.get(1).accept(Result.CONFIRMED);
         assertEquals(2, asked());
     }
 
     @Test
     void when_furtherEntriesBringTheCommitIndex_orNobodyWaits_then_theLeaderIsNotAsked() {
         probe.synced(5);
-        commitIndex = 5;
+        log.commitIndex = 5;
         assertEquals(0, asked());
-        isNeeded = false;
+        isAwaiting = false;
         probe.synced(6);
+        assertEquals(0, asked());
+
+        isAwaiting = true;
+        leads = true;
+        probe.synced(7);
         assertEquals(0, asked());
     }
 
@@ -58,7 +95,7 @@ class CommitProbeTest {
     void when_theLeaderDoesNotAnswer_then_theNextEntriesBeginAnew() {
         probe.synced(5);
         assertEquals(1, asked());
-        questions.get(0).completeExceptionally(new IllegalStateException("there is no leader"));
+        questions.get(0).accept(Result.NO_LEADER);
         assertEquals(1, asked());
         probe.synced(6);
         assertEquals(2, asked());

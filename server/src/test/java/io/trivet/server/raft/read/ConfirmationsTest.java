@@ -36,14 +36,14 @@ class ConfirmationsTest {
 
     @Test
     void when_thisNodeIsInLaterTerm_then_roundIsNeeded() {
-        leader.term = TERM + 1;
+        leader.log.term = TERM + 1;
         assertNull(confirmations.answer(new Confirmation("b", TERM)));
     }
 
     /** The commit index may be what the next leader has told by then: an entry of another term. */
     @Test
     void when_leadershipIsLostWhileTheIndexIsRead_then_roundIsNeeded() {
-        leader.whenIndexIsRead = () -> leader.term = TERM + 1;
+        leader.log.whenIndexIsRead = () -> leader.log.term = TERM + 1;
         assertNull(confirmations.answer(new Confirmation("b", TERM)));
     }
 
@@ -57,7 +57,7 @@ class ConfirmationsTest {
     @Test
     void when_votersAreNotKnownInThisTerm_then_roundIsNeeded() {
         leader.leadership.started(TERM + 1);
-        leader.term = TERM + 1;
+        leader.log.term = TERM + 1;
         assertNull(confirmations.answer(new Confirmation("b", TERM + 1)));
         leader.reconciler.run();
         assertEquals(new ReadIndex(70, TERM + 1), confirmations.answer(new Confirmation("b", TERM + 1)));
@@ -107,7 +107,7 @@ class ConfirmationsTest {
         assertEquals(TOLD, before);
         assertTrue(confirmations.isConfirmed(before, new Confirmation("b", TERM)));
         assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM + 1)));
-        leader.term = TERM + 1;
+        leader.log.term = TERM + 1;
         assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM)));
     }
 
@@ -116,7 +116,7 @@ class ConfirmationsTest {
     void when_thisNodeLeadsAnotherTermByNow_then_theIndexIsNotConfirmed() {
         ReadIndex before = confirmations.unconfirmed();
         leader.leadership.started(TERM + 2);
-        leader.term = TERM + 2;
+        leader.log.term = TERM + 2;
         leader.reconciler.run();
         assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM)));
         assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM + 2)));

@@ -7,16 +7,21 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
+import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
-import java.io.IOException;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,10 +30,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A follower's question over a real connection; the leader is played. */
 class FollowerRoundTest {
-    private static final Confirmation OWN = new Confirmation("instance", 3);
+    private static final Confirmation OWN = new Confirmation("a", 3);
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofMillis(200);
 
@@ -38,12 +44,16 @@ class FollowerRoundTest {
     private final BlockingQueue<PeerRequest> questions = new LinkedBlockingQueue<>();
     private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
     private final TestMembers members = new TestMembers();
+    private Store store;
+    private Members known;
     private Address leader;
     private RpcServer server;
 
     @BeforeEach
-    void serve() throws IOException {
+    void serve(@TempDir Path folder) throws Exception {
         leader = TestMembers.freeAddress();
+        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        known = PlayedLeader.formedWith(List.of(leader), store);
         server = members.serve(leader, question -> {
             questions.add(question);
             return answer;
@@ -53,17 +63,19 @@ class FollowerRoundTest {
     @AfterEach
     void disconnect() {
         members.close();
+        store.close();
     }
 
     private void start(Duration timeout) {
         new FollowerRound(
                         SystemScheduler.INSTANCE,
-                        () -> OWN,
+                        new PlayedLeader(OWN.term(), 0).confirmations,
+                        known,
                         members.transport,
                         new CommitIndexAdvancer(),
                         appliedIndexes,
                         timeout)
-                .start(leader, results::add);
+                .start(PeerIds.of(leader), results::add);
     }
 
     private Result result() throws InterruptedException {

@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.read.ReadBarrier.Result;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +32,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A leader's questions over real connections; the other members are played. */
 class LeaderRoundTest {
@@ -41,14 +46,16 @@ class LeaderRoundTest {
     private final AppliedWaiters appliedIndexes = new AppliedWaiters("index", applied::get);
     private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
     private final TestMembers others = new TestMembers();
-    private final List<Address> members = new ArrayList<>();
+    private final List<Address> addresses = new ArrayList<>();
+    private Store store;
+    private Members members;
     private final Semaphore askedOfB = new Semaphore(0);
     private final Semaphore askedOfC = new Semaphore(0);
     private volatile Supplier<CompletableFuture<PeerResponse>> b = () -> says("b", TERM);
     private volatile Supplier<CompletableFuture<PeerResponse>> c = () -> says("c", TERM);
 
     @BeforeEach
-    void connect() throws IOException {
+    void connect(@TempDir Path folder) throws Exception {
         serve(() -> {
             askedOfB.release();
             return b.get();
@@ -57,6 +64,8 @@ class LeaderRoundTest {
             askedOfC.release();
             return c.get();
         });
+        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        members = PlayedLeader.formedWith(addresses, store);
     }
 
     private void serve(Supplier<CompletableFuture<PeerResponse>> member) throws IOException {
@@ -65,12 +74,13 @@ class LeaderRoundTest {
             assertEquals(PeerRequest.Kind.CONFIRM, question.kind());
             return member.get();
         });
-        members.add(address);
+        addresses.add(address);
     }
 
     @AfterEach
     void disconnect() {
         others.close();
+        store.close();
     }
 
     private static CompletableFuture<PeerResponse> says(String instance, long term) {
@@ -83,7 +93,7 @@ class LeaderRoundTest {
 
     private LeaderRound round() {
         return new LeaderRound(
-                clock, leader.confirmations, () -> members, others.transport, appliedIndexes, PATIENCE, LONG);
+                clock, leader.confirmations, members, "n1", others.transport, appliedIndexes, PATIENCE, LONG);
     }
 
     private Result result(LeaderRound round) throws InterruptedException {

@@ -3,10 +3,16 @@ package io.trivet.server.raft.read;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Formation;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.MemberSource;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.storage.PlayedLog;
+import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.lang.reflect.Proxy;
@@ -20,9 +26,7 @@ final class PlayedLeader implements MemberSource {
     final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
     List<PeerId> voting = peers(1, 2, 3);
     Membership members = members("a", "b", "c");
-    long term;
-    long commitIndex;
-    Runnable whenIndexIsRead = () -> {};
+    final PlayedLog log = new PlayedLog();
 
     private final Node jraft = (Node) Proxy.newProxyInstance(
             Node.class.getClassLoader(),
@@ -37,19 +41,14 @@ final class PlayedLeader implements MemberSource {
             (command, deadline) -> CompletableFuture.failedFuture(new AssertionError(command)),
             Runnable::run);
 
-    final Confirmations confirmations = new Confirmations("a", leadership, reconciler, () -> term, this::commitIndex);
+    final Confirmations confirmations = new Confirmations("a", leadership, reconciler, log);
 
     /** Leads, and has looked who votes. */
     PlayedLeader(long term, long commitIndex) {
-        this.term = term;
-        this.commitIndex = commitIndex;
+        log.term = term;
+        log.commitIndex = commitIndex;
         leadership.started(term);
         reconciler.run();
-    }
-
-    private long commitIndex() {
-        whenIndexIsRead.run();
-        return commitIndex;
     }
 
     @Override
@@ -66,6 +65,15 @@ final class PlayedLeader implements MemberSource {
         return Arrays.stream(ports)
                 .mapToObj(port -> new PeerId("127.0.0.1", port))
                 .toList();
+    }
+
+    /** The members as n1 knows them, which has formed the cluster with others at these addresses. */
+    static Members formedWith(List<Address> others, Store empty) throws Exception {
+        List<Member> all = new ArrayList<>(members("a").members());
+        for (Address other : others) {
+            all.add(new Member("at-" + other.port(), "in-" + other.port(), other.toString(), other.toString()));
+        }
+        return new Members(empty, new Formation("f", all), "a", ConfigLoader.load(null, List.of()));
     }
 
     /** The first is at port 1, and so on. */

@@ -6,15 +6,18 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -30,7 +33,7 @@ class ReadRoundTest {
     private final Leadership leadership = new Leadership(clock, "node1", peer -> null);
     private final List<Result> results = new ArrayList<>();
 
-    private PeerId leader = SELF;
+    private PeerId leader = OTHER;
     private boolean leading;
     private boolean stopped;
     private Runnable duringRound = () -> {};
@@ -46,6 +49,12 @@ class ReadRoundTest {
                 switch (method.getName()) {
                     case "isLeader":
                         return leading;
+                    case "getNodeId":
+                        return new NodeId("test", SELF);
+                    case "getLeaderId":
+                        return leader;
+                    case "getLastAppliedLogIndex", "getLastCommittedIndex":
+                        return 0L;
                     case "readIndex":
                         duringRound.run();
                         asJRaftDoes((ReadIndexClosure) arguments[1]);
@@ -54,6 +63,7 @@ class ReadRoundTest {
                         throw new UnsupportedOperationException(method.getName());
                 }
             });
+    private final CachedRaftState raftState = new CachedRaftState(clock, jraft, new ReentrantLock(), Duration.ZERO);
 
     @Test
     void when_nodeFollows_then_theLeaderIsAskedAndJraftIsNot() {
@@ -180,7 +190,7 @@ class ReadRoundTest {
         ReadRound round = new ReadRound(
                 clock,
                 jraft,
-                () -> OTHER,
+                raftState,
                 (known, done) -> unanswered.add(done),
                 leaderRound,
                 done -> {},
@@ -218,7 +228,7 @@ class ReadRoundTest {
     private ReadRound round(Duration patience) {
         JRaftRound jraftRound = new JRaftRound(clock, jraft, SELF, leadership, TIMEOUT);
         return new ReadRound(
-                clock, jraft, () -> leader, this::askLeader, leaderRound, jraftRound, () -> stopped, patience);
+                clock, jraft, raftState, this::askLeader, leaderRound, jraftRound, () -> stopped, patience);
     }
 
     private Result run(Duration patience) {
