@@ -193,7 +193,7 @@ class MetricsTest {
 
     /** The families of this software by name, with their types. Each has a line of help, and well-formed samples. */
     private static Map<String, String> families() throws Exception {
-        await("trivet_raft_lag"); // a leader asks its members every two seconds
+        await("trivet_raft_lag"); // a leader looks at its members' lag every two seconds
         String text = scrape();
         Map<String, String> families = new TreeMap<>();
         Matcher type = TYPE.matcher(text);

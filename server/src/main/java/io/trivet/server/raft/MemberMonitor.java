@@ -1,23 +1,54 @@
 package io.trivet.server.raft;
 
-import io.trivet.server.raft.membership.ClusterAdmin;
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.raft.membership.ClusterLevel;
+import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.LagMonitor;
+import io.trivet.server.raft.membership.Proposer;
+import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.storage.SnapshotSchedule;
+import io.trivet.statemachine.command.Command;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Lets a leader ask its members for their status, for all that depends on it. Has to run at intervals. */
+/**
+ * Has the leader ask its members for their status, and gives the answer to all that depend on it: the cluster's space
+ * and level, the members' lag, and the snapshots. Runs on one thread, at its {@link #INTERVAL}.
+ */
 final class MemberMonitor implements Runnable {
-    private final ClusterAdmin cluster;
+    static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /**
+     * The lag and the snapshots get one of this many answers. {@link LagMonitor} logs each change, and
+     * {@link SnapshotSchedule} stops waiting for a member as soon as one of its answers is missing.
+     */
+    private static final int RUNS_FOR_LAG = 4;
+
+    private final RaftContext context;
+    private final ClusterSpace space;
+    private final Proposer proposer;
+    private final ClusterLevel level;
     private final LagMonitor lag;
     private final SnapshotSchedule snapshots;
     private final RaftMetrics metrics;
     private final Executor thread;
+    private long runs;
 
-    /** @param thread runs this, and continues with the answers */
+    /** @param thread runs this, and continues with the answers for the lag */
     MemberMonitor(
-            ClusterAdmin cluster, LagMonitor lag, SnapshotSchedule snapshots, RaftMetrics metrics, Executor thread) {
-        this.cluster = cluster;
+            RaftContext context,
+            Proposer proposer,
+            ClusterLevel level,
+            LagMonitor lag,
+            SnapshotSchedule snapshots,
+            RaftMetrics metrics,
+            Executor thread) {
+        this.context = context;
+        this.space = context.space();
+        this.proposer = proposer;
+        this.level = level;
         this.lag = lag;
         this.snapshots = snapshots;
         this.metrics = metrics;
@@ -26,16 +57,37 @@ final class MemberMonitor implements Runnable {
 
     @Override
     public void run() {
-        if (cluster.isLeader()) {
-            cluster.status().thenAcceptAsync(this::update, thread);
-        } else {
+        runs++;
+        // A leader that is not established yet may not know every member, and could raise the level too far.
+        boolean isEstablished = context.leadership().isEstablished();
+        if (!isEstablished) {
+            space.reset();
+        }
+        if (!context.jraft().isLeader(false)) {
             lag.reset();
             snapshots.reset();
             metrics.reset();
+            return;
+        }
+        CompletableFuture<ClusterStatus> answer = context.ask();
+        if (isEstablished) {
+            answer.thenAccept(this::updateSpaceAndLevel);
+        }
+        if (runs % RUNS_FOR_LAG == 0) {
+            answer.thenAcceptAsync(this::updateLag, thread);
+        }
+        if (!space.shortage().isEmpty()) {
+            // It changes nothing. Without a new entry no member could take a snapshot, and delete the last.
+            proposer.proposeHere(new Command.Compact(0), Deadline.after(INTERVAL, context.scheduler()));
         }
     }
 
-    private void update(ClusterStatus found) {
+    private void updateSpaceAndLevel(ClusterStatus found) {
+        space.update(found);
+        level.update(found);
+    }
+
+    private void updateLag(ClusterStatus found) {
         lag.update(found);
         snapshots.update(found);
         metrics.update(found);

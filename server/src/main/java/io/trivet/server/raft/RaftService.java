@@ -38,7 +38,6 @@ import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.Command;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -58,8 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
     private static final Duration SNAPSHOT_CHECK_INTERVAL = Duration.ofMillis(500);
-    private static final Duration LAG_CHECK_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration MEMBER_CHECK_INTERVAL = Duration.ofMillis(200);
+    private static final Duration VOTER_CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration REMOVAL_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
     private static final int RPC_THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
@@ -233,16 +231,8 @@ public final class RaftService implements AutoCloseable {
             network.takePartInRaft(rpcThreads, begun);
             peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, folder.identity()));
             begun.started();
-            memberThread.every(MEMBER_CHECK_INTERVAL, admin.voters());
+            memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
             reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
-            timer.every(Duration.ofSeconds(1), level);
-            timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
-                context.space().run();
-                if (!context.space().shortage().isEmpty()) {
-                    // It changes nothing. Without a new entry no member could take a snapshot, and delete the last.
-                    sender.proposeHere(new Command.Compact(0), Deadline.after(SNAPSHOT_CHECK_INTERVAL, scheduler));
-                }
-            });
             timer.every(KEEP_ALIVE, network::keepAlive);
             timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, folder, timer, fatal));
             SnapshotSchedule snapshots = storage.schedule(jraft, config.raft());
@@ -253,7 +243,9 @@ public final class RaftService implements AutoCloseable {
             RaftMetrics raftMetrics = new RaftMetrics(metrics);
             raftMetrics.register(context, storage, store);
             LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
-            timer.every(LAG_CHECK_INTERVAL, new MemberMonitor(admin, lag, snapshots, raftMetrics, timer));
+            timer.every(
+                    MemberMonitor.INTERVAL,
+                    new MemberMonitor(context, sender, level, lag, snapshots, raftMetrics, timer));
             DiskMonitor disk =
                     new DiskMonitor(context, admin, storage, config.raft().electionTimeout());
             timer.repeat(DiskMonitor.INTERVAL, disk::check);

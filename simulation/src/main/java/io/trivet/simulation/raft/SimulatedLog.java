@@ -22,6 +22,7 @@ import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.nio.ByteBuffer;
@@ -99,7 +100,11 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     /** Takes part in the cluster from now on. */
     public void start() {
         member.start(scheduler, this, store.appliedIndex());
-        timer.every(Duration.ofSeconds(1), level);
+        timer.every(Duration.ofSeconds(1), () -> {
+            if (level.current() < Level.NEWEST && leadership.isEstablished()) {
+                members().thenAccept(level::update);
+            }
+        });
         timer.every(
                 Duration.ofSeconds(1),
                 () -> readBarrier(Deadline.after(Duration.ofSeconds(1), scheduler), Runnable::run));

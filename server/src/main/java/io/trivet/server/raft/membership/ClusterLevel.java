@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's {@link Level} once every member's version understands a higher one. The leader checks this every
+ * Raises the cluster's {@link Level} once every member's version understands a higher one. The leader checks this twice a
  * second, and at once when a request needs it, so that a new cluster can do everything from its first write on.
  *
  * <p>Thread-safe; nothing blocks.
  */
-public final class ClusterLevel implements Runnable {
+public final class ClusterLevel {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLevel.class);
 
     /** A raise ends sooner when this node stops leading. */
@@ -61,11 +61,10 @@ public final class ClusterLevel implements Runnable {
         return store.level();
     }
 
-    /** Raises the level if this node leads and all members understand a higher one. */
-    @Override
-    public void run() {
-        if (current() < Level.NEWEST && leadership.isEstablished()) {
-            askAndRaise();
+    /** Raises the level if this node leads and all members have told it that they understand a higher one. */
+    public synchronized void update(ClusterStatus found) {
+        if (current() < Level.NEWEST && running.isDone()) {
+            running = raise(found);
         }
     }
 

@@ -2,8 +2,6 @@ package io.trivet.server.raft.membership;
 
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.statemachine.command.Level;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,27 +10,23 @@ import org.slf4j.LoggerFactory;
  * log, all replicas apply. Observers do not count, nor do members that wait for space for a snapshot. Thread-safe;
  * nothing blocks.
  */
-public final class ClusterSpace implements Runnable {
+public final class ClusterSpace {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSpace.class);
 
     private final String self;
     private final OwnCondition own;
     private final Leadership leadership;
-    private final Supplier<CompletableFuture<ClusterStatus>> members;
     private volatile String others = "";
 
     /**
-     * Knows of no shortage of the others until it is run.
+     * Knows of no shortage of the others before the first {@link #update}.
      *
      * @param self the id of this node
-     * @param members asks all members for their status
      */
-    ClusterSpace(
-            String self, OwnCondition own, Leadership leadership, Supplier<CompletableFuture<ClusterStatus>> members) {
+    ClusterSpace(String self, OwnCondition own, Leadership leadership) {
         this.self = self;
         this.own = own;
         this.leadership = leadership;
-        this.members = members;
     }
 
     /** On the leader: which member has no space, why, and what to do about it. Empty when all have, and on other nodes. */
@@ -45,17 +39,13 @@ public final class ClusterSpace implements Runnable {
         return here.isEmpty() ? others : told(self, here);
     }
 
-    /** Asks the others, if this node leads. */
-    @Override
-    public void run() {
-        if (leadership.isEstablished()) {
-            members.get().thenAccept(this::update);
-        } else {
-            others = "";
-        }
+    /** Forgets what the others have said, as this node does not lead. */
+    public void reset() {
+        others = "";
     }
 
-    private void update(ClusterStatus cluster) {
+    /** Takes what the members have told the leader. */
+    public void update(ClusterStatus cluster) {
         String found = cluster.members().stream()
                 .filter(view -> !view.member().id().equals(self) && !view.observer())
                 .filter(view ->

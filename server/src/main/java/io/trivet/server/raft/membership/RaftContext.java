@@ -51,7 +51,7 @@ public record RaftContext(
         boolean holdsLevel = config.raft().holdLevel();
         OwnStatus status = new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, storage);
         ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status);
-        ClusterSpace space = new ClusterSpace(self, status, leadership, probe::ask);
+        ClusterSpace space = new ClusterSpace(self, status, leadership);
         return new RaftContext(scheduler, self, jraft, transport, members, leadership, raftState, status, probe, space);
     }
 

@@ -12,7 +12,6 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ClusterSpaceTest implements OwnCondition {
@@ -20,8 +19,7 @@ class ClusterSpaceTest implements OwnCondition {
     private String own = "";
     private MemberStatus other = status("");
     private int level = 2;
-    private final ClusterSpace space =
-            new ClusterSpace("n1", this, leadership, () -> CompletableFuture.completedFuture(found()));
+    private final ClusterSpace space = new ClusterSpace("n1", this, leadership);
 
     @Test
     void when_aMemberHasNoSpace_then_theLeaderKnows() {
@@ -54,7 +52,7 @@ class ClusterSpaceTest implements OwnCondition {
         look();
         leadership.stopped(Status.OK());
         own = "";
-        look();
+        space.reset();
         leadership.started(2);
         assertEquals("", space.shortage(), "what others said before is forgotten");
     }
@@ -79,7 +77,7 @@ class ClusterSpaceTest implements OwnCondition {
     }
 
     private String look() {
-        space.run();
+        space.update(found());
         return space.shortage();
     }
 
