@@ -1,6 +1,5 @@
 package io.trivet.server;
 
-import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
@@ -135,13 +134,7 @@ public final class Node implements AutoCloseable {
         storeMetrics.register(config.limits().maxStoreBytes());
         RaftService raft = opened(startRaft(folder, store, fatal, http::starting, metrics, clients, raftTls));
         storeMetrics.registerAges(raft.log()::clusterMillis);
-        Retention retention = opened(new Retention(
-                scheduler,
-                raft.log(),
-                store,
-                config.retention(),
-                config.dataDir().toFile()::getUsableSpace,
-                raft::isSpaceTight));
+        Retention retention = opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
         Expiry expiry = opened(new Expiry(scheduler, raft.log(), store, metrics));
         ClusterService cluster = new ClusterService(scheduler, config, raft.log(), raft.cluster(), workers, store);
         FatalErrorHandler whileServing = (message, cause) -> {
@@ -172,14 +165,7 @@ public final class Node implements AutoCloseable {
         LeaseService leases = new LeaseService(keys, store, workers);
         TokenService tokens = new TokenService(keys, store);
         http.serve(new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, tokens));
-        Duration readTimeout = config.raft().freshnessProbeInterval();
-        ServingMonitor serving = opened(new ServingMonitor(
-                scheduler,
-                config.raft(),
-                raft.log()::staleness,
-                () -> raft.log().readBarrier(Deadline.after(readTimeout, scheduler), Runnable::run),
-                raft::contact,
-                http::serveGrpc));
+        ServingMonitor serving = opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves
         LOG.info("{} has started", config.nodeId());

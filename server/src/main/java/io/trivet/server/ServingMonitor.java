@@ -3,12 +3,10 @@ package io.trivet.server;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.raft.ClusterContact;
 import io.trivet.server.raft.election.Contact;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,33 +21,17 @@ final class ServingMonitor implements AutoCloseable {
     private static final long CUT_OFF_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Scheduler scheduler;
-    private final Supplier<@Nullable Duration> staleness;
-    private final Supplier<CompletableFuture<Void>> read;
-    private final Supplier<Contact> contact;
+    private final ClusterContact cluster;
     private final Consumer<Boolean> serves;
     private final Duration patience;
     private final TimerThread thread;
-    private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
     private boolean isServing;
     private long checkedAt;
 
-    /**
-     * @param staleness the age of the last confirmed read; null before the first
-     * @param read has a read confirmed
-     * @param contact asked while no read is confirmed; may block
-     * @param serves receives each change; false is assumed at first
-     */
-    ServingMonitor(
-            Scheduler scheduler,
-            NodeConfig.Raft timing,
-            Supplier<@Nullable Duration> staleness,
-            Supplier<CompletableFuture<Void>> read,
-            Supplier<Contact> contact,
-            Consumer<Boolean> serves) {
+    /** @param serves receives each change; false is assumed at first */
+    ServingMonitor(Scheduler scheduler, NodeConfig.Raft timing, ClusterContact cluster, Consumer<Boolean> serves) {
         this.scheduler = scheduler;
-        this.staleness = staleness;
-        this.read = read;
-        this.contact = contact;
+        this.cluster = cluster;
         this.serves = serves;
         // By then an election would have ended, and writes that wait for it are refused.
         this.patience = timing.electionTimeout().multipliedBy(2).plus(timing.freshnessProbeInterval());
@@ -63,7 +45,7 @@ final class ServingMonitor implements AutoCloseable {
 
     /** Called by one thread. Returns how long until it has to be called again. */
     Duration check() {
-        Duration age = staleness.get();
+        Duration age = cluster.staleness();
         boolean isFresh = age != null && age.compareTo(patience) <= 0;
         boolean canServe = isFresh || (age != null && canServeWithoutLeader());
         if (canServe != isServing) {
@@ -74,9 +56,6 @@ final class ServingMonitor implements AutoCloseable {
                             ? "gRPC is served now"
                             : "gRPC is not served now: this node is cut off from the others, and answers only serializable reads");
         }
-        if (!isServing && reading.isDone()) {
-            reading = read.get();
-        }
         Duration untilOld = age == null ? Duration.ZERO : patience.minus(age);
         return isServing && untilOld.compareTo(INTERVAL) > 0 ? untilOld : INTERVAL;
     }
@@ -85,7 +64,7 @@ final class ServingMonitor implements AutoCloseable {
         if (scheduler.nanoTime() - checkedAt < CUT_OFF_CHECK_NANOS) {
             return isServing;
         }
-        Contact now = contact.get();
+        Contact now = cluster.contact();
         checkedAt = scheduler.nanoTime();
         return switch (now) {
             case LEADER -> isServing;

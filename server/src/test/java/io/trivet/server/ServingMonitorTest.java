@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.raft.ClusterContact;
 import io.trivet.server.raft.election.Contact;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ServingMonitorTest {
+class ServingMonitorTest implements ClusterContact {
     private static final Duration LONG = Duration.ofHours(1);
 
     /** Two election timeouts and the interval of the freshness probe. */
@@ -22,25 +22,24 @@ class ServingMonitorTest {
     private final List<Boolean> changes = new ArrayList<>();
     private Duration staleness;
     private Contact contact = Contact.NO_MAJORITY;
-    private int reads;
     private int checks;
     private ServingMonitor monitor;
 
     @BeforeEach
     void create() throws Exception {
-        monitor = new ServingMonitor(
-                scheduler,
-                ConfigLoader.load(null, List.of()).raft(),
-                () -> staleness,
-                () -> {
-                    reads++;
-                    return new CompletableFuture<>();
-                },
-                () -> {
-                    checks++;
-                    return contact;
-                },
-                changes::add);
+        monitor =
+                new ServingMonitor(scheduler, ConfigLoader.load(null, List.of()).raft(), this, changes::add);
+    }
+
+    @Override
+    public Duration staleness() {
+        return staleness;
+    }
+
+    @Override
+    public Contact contact() {
+        checks++;
+        return contact;
     }
 
     private Duration check(Duration age) {
@@ -49,11 +48,10 @@ class ServingMonitorTest {
     }
 
     @Test
-    void when_noReadWasConfirmedYet_then_theNodeDoesNotServe_andAsksForOne() {
+    void when_noReadWasConfirmedYet_then_theNodeDoesNotServe() {
         check(null);
         check(null);
         assertEquals(List.of(), changes);
-        assertEquals(1, reads);
         check(Duration.ZERO);
         assertEquals(List.of(true), changes);
     }

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * This node's part in the cluster: opens the packages below this one in order, and closes them. The store stays open, and is
  * closed after this by the node.
  */
-public final class RaftService implements AutoCloseable {
+public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
     private static final Duration SNAPSHOT_CHECK_INTERVAL = Duration.ofMillis(500);
     private static final Duration VOTER_CHECK_INTERVAL = Duration.ofMillis(200);
@@ -280,16 +280,23 @@ public final class RaftService implements AutoCloseable {
         return cluster;
     }
 
-    /**
-     * Whether old revisions have to be compacted: this node or, as far as it knows as the leader, another member has hardly
-     * any space left, and compaction would free some.
-     */
+    @Override
+    public long freeBytes() {
+        return resources.config.dataDir().toFile().getUsableSpace();
+    }
+
+    @Override
     public boolean isSpaceTight() {
         StorageSpace space = resources.storage.space();
         return (space.isTight() || !context.space().shortage().isEmpty()) && space.compactionFreesSpace();
     }
 
-    /** As {@link Elections#contact}. */
+    @Override
+    public @Nullable Duration staleness() {
+        return log.staleness();
+    }
+
+    @Override
     public Contact contact() {
         return Objects.requireNonNull(resources.elections).contact();
     }

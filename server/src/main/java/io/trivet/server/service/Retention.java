@@ -5,13 +5,12 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.ReplicatedLog;
+import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,33 +32,21 @@ public final class Retention implements AutoCloseable {
     private final Store store;
     private final NodeConfig.Retention policy;
     private final RevisionAges ages;
-    private final LongSupplier freeBytes;
-    private final BooleanSupplier spaceIsTight;
+    private final SpaceLeft space;
     private final TimerThread timer;
     private boolean diskIsShort;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
-    /**
-     * Compacts nothing until it is started.
-     *
-     * @param freeBytes how much room the disk has
-     * @param spaceIsTight whether the past has to go, as a member has hardly any space
-     */
+    /** Compacts nothing until it is started. */
     public Retention(
-            Scheduler scheduler,
-            ReplicatedLog log,
-            Store store,
-            NodeConfig.Retention policy,
-            LongSupplier freeBytes,
-            BooleanSupplier spaceIsTight) {
+            Scheduler scheduler, ReplicatedLog log, Store store, NodeConfig.Retention policy, SpaceLeft space) {
         this.scheduler = scheduler;
         this.log = log;
         this.store = store;
         this.timer = scheduler.timer("trivet-retention");
         this.policy = policy;
         this.ages = new RevisionAges(policy.minAge());
-        this.freeBytes = freeBytes;
-        this.spaceIsTight = spaceIsTight;
+        this.space = space;
     }
 
     public void start() {
@@ -99,7 +86,7 @@ public final class Retention implements AutoCloseable {
     }
 
     private long target(long revision, long byAge) {
-        if (spaceIsTight.getAsBoolean()) {
+        if (space.isSpaceTight()) {
             return revision;
         }
         long byNumber = revision - policy.revisions();
@@ -110,7 +97,7 @@ public final class Retention implements AutoCloseable {
     }
 
     private void lookAtDisk() {
-        long free = freeBytes.getAsLong();
+        long free = space.freeBytes();
         long taken = store.figures().tableBytes();
         if (free < taken && !diskIsShort) {
             LOG.warn(

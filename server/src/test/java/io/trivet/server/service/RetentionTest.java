@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -78,11 +79,13 @@ class RetentionTest {
         assertEquals(5_000, store.compactedRevision());
     }
 
+    private record Space(long freeBytes, boolean isSpaceTight) implements SpaceLeft {}
+
     private void compact(Duration minAge, long freeBytes, boolean leader) {
         NodeConfig.Retention policy = new NodeConfig.Retention(100, minAge, Duration.ofSeconds(1));
         log.leader = leader;
         try (Retention retention =
-                new Retention(SystemScheduler.INSTANCE, log, store, policy, () -> freeBytes, () -> spaceIsTight)) {
+                new Retention(SystemScheduler.INSTANCE, log, store, policy, new Space(freeBytes, spaceIsTight))) {
             retention.compact().join();
         }
     }

@@ -2,6 +2,7 @@ package io.trivet.simulation.cluster;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.SpaceLeft;
 import io.trivet.server.service.Expiry;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
@@ -25,6 +26,8 @@ public final class SimulatedNode {
     private static final int MOST = 1_000;
     private static final NodeConfig.Retention RETENTION =
             new NodeConfig.Retention(100, Duration.ofSeconds(3), Duration.ofSeconds(1));
+
+    private record Space(long freeBytes, boolean isSpaceTight) implements SpaceLeft {}
 
     private final SimulatedScheduler scheduler;
     private final Store store;
@@ -52,7 +55,7 @@ public final class SimulatedNode {
                 },
                 METRICS);
         lists = new ListService(scheduler, keys, store, 2);
-        new Retention(scheduler, log, store, RETENTION, () -> Long.MAX_VALUE, () -> false).start();
+        new Retention(scheduler, log, store, RETENTION, new Space(Long.MAX_VALUE, false)).start();
         new Expiry(scheduler, log, store, METRICS).start();
         waits = new WaitService(scheduler, keys, store, workers, MOST, METRICS);
         locks = new LockService(scheduler, keys, log, store, workers, MOST, METRICS);

@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Confirms a read from time to time when no client asks for one, so that the node knows whether it can serve reads and
- * how stale its data may be. Used by one thread; at most one probe runs at a time.
+ * how stale its data may be. A node that has just started, or was cut off, serves once this succeeds. Used by one
+ * thread; at most one probe runs at a time.
  */
 final class FreshnessProbe {
     /** How soon to look again while there is no fresh confirmation. */

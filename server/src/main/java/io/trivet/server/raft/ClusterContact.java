@@ -1,0 +1,14 @@
+package io.trivet.server.raft;
+
+import io.trivet.server.raft.election.Contact;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Whether this node hears its cluster. {@link RaftService} knows it, and tests play it. */
+public interface ClusterContact {
+    /** As {@link ReplicatedLog#staleness}. The node has reads confirmed by itself whenever no client does. */
+    @Nullable Duration staleness();
+
+    /** For a node that gets no read confirmed. Blocks for up to a second for each other voter; one thread at a time. */
+    Contact contact();
+}
