@@ -59,8 +59,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration DRAIN = Duration.ofSeconds(4);
-    /** How long watches go on while this node has heard of no leader. */
-    private static final Duration NO_LEADER = Duration.ofSeconds(10);
 
     private static final int MAX_SCRAPES = 4;
 
@@ -176,7 +174,7 @@ public final class Node implements AutoCloseable {
                 config.limits().maxWatches(),
                 config.http().maxConnections(),
                 Runtime.getRuntime().maxMemory() / 4);
-        Duration patience = NO_LEADER.plus(config.raft().freshnessProbeInterval());
+        Duration patience = config.raft().maxStalenessForWatches();
         return new WatchService(
                 scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);
     }

@@ -33,8 +33,7 @@ final class ServingMonitor implements AutoCloseable {
         this.scheduler = scheduler;
         this.cluster = cluster;
         this.serves = serves;
-        // By then an election would have ended, and writes that wait for it are refused.
-        this.patience = timing.electionTimeout().multipliedBy(2).plus(timing.freshnessProbeInterval());
+        this.patience = timing.maxStalenessForServing();
         this.thread = scheduler.timer("trivet-serving");
         this.checkedAt = scheduler.nanoTime() - CUT_OFF_CHECK_NANOS;
     }

@@ -132,7 +132,34 @@ public record NodeConfig(
             Duration transferTimeout,
             long lagWarning,
             boolean holdLevel,
-            @Nullable Tls tls) {}
+            @Nullable Tls tls) {
+        /**
+         * How old the last confirmed read may be while the node reports that it is ready. This and the next three limits
+         * say for different purposes whether the node hears its cluster. Each includes the probe's interval, because a
+         * healthy node without clients has no read confirmed for that long.
+         */
+        public Duration maxStalenessForReadiness() {
+            return freshnessProbeInterval.multipliedBy(2).plus(readRoundTimeout);
+        }
+
+        /**
+         * After this, the node checks whether it is cut off. By then an election would have ended, and writes that wait for
+         * it are refused.
+         */
+        public Duration maxStalenessForServing() {
+            return electionTimeout.multipliedBy(2).plus(freshnessProbeInterval);
+        }
+
+        /** After this, a watch of etcd's API ends if it requires a leader. As in etcd, it is longer than an election takes. */
+        public Duration maxStalenessForEtcdWatches() {
+            return electionTimeout.multipliedBy(3).plus(freshnessProbeInterval);
+        }
+
+        /** After this, a watch of Trivet's own API ends. */
+        public Duration maxStalenessForWatches() {
+            return Duration.ofSeconds(10).plus(freshnessProbeInterval);
+        }
+    }
 
     /**
      * The PEM files for a listener that speaks TLS.

@@ -151,8 +151,7 @@ public final class ClusterService {
             return new Health(false, "not ready: shutting down");
         }
         Duration staleness = log.staleness();
-        NodeConfig.Raft timing = config.raft();
-        Duration allowed = timing.freshnessProbeInterval().multipliedBy(2).plus(timing.readRoundTimeout());
+        Duration allowed = config.raft().maxStalenessForReadiness();
         if (staleness != null && staleness.compareTo(allowed) <= 0) {
             return new Health(true, "ready");
         }

@@ -23,7 +23,6 @@ import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ public final class EtcdApi {
                         services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()),
                 metrics);
         new KvCalls(services, writes, headers).addTo(methods, config.limits());
-        new WatchCalls(services, headers, leaderPatience(config.raft())).addTo(methods, config.limits());
+        new WatchCalls(services, headers, config.raft().maxStalenessForEtcdWatches()).addTo(methods, config.limits());
         new LeaseCalls(services, writes, headers).addTo(methods);
         KeyQueue queue = new KeyQueue(services, writes);
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
@@ -68,11 +67,6 @@ public final class EtcdApi {
         List<EtcdMethod> all = new ArrayList<>(methods.all());
         all.addAll(MissingCalls.all());
         return all;
-    }
-
-    /** As in etcd: longer than an election takes. */
-    private static Duration leaderPatience(NodeConfig.Raft raft) {
-        return raft.electionTimeout().multipliedBy(3).plus(raft.freshnessProbeInterval());
     }
 
     /** Whether a path is one of etcd's API: those of gRPC begin with the name of a service, which has a dot. */
