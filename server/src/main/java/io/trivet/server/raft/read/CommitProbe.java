@@ -9,8 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Asks the leader for its commit index when it has nothing further to send. A JRaft follower learns it only from the next entries or the
- * next heartbeat, and clients that wait for changes would wait for that. Thread-safe; one request at a time.
+ * Asks the leader for its commit index when it has nothing further to send. A JRaft follower learns it only from the next
+ * entries or the next heartbeat. So a watch, or a read that waits, would hear of a lone write about 50 ms later on a
+ * follower than on the leader; with this probe it takes about 1 ms.
+ *
+ * <p>A follower asks only while clients wait for changes, and only about entries that nothing has followed. Thread-safe;
+ * one request at a time.
  */
 final class CommitProbe {
     /** The leader needs about as long until it has heard from a majority. Under load, further entries bring the commit index along. */

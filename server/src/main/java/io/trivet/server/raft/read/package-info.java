@@ -1,4 +1,16 @@
-/** Linearizable reads: when a read may be answered. */
+/**
+ * Linearizable reads: when a read may be answered. A read takes this way:
+ *
+ * <ol>
+ *   <li>{@code Reads} takes it, and {@code ReadBarrier} has it wait with others for the next round.
+ *   <li>{@code ReadRound} looks which node leads. A follower asks the leader for the read index: {@code FollowerRound}.
+ *   <li>The leader asks one other voter ({@code LeaderRound}) or, if that fails, a majority ({@code JRaftRound}).
+ *   <li>{@code Confirmations} decides on the leader whether one voter's question or answer proves that it leads.
+ *   <li>{@code AppliedWaiters} waits until the store has the read index. Then {@code ReadBarrier} lets the reads go on.
+ * </ol>
+ *
+ * <p>{@code FreshnessProbe} and {@code CommitProbe} begin rounds when no client reads.
+ */
 @NullMarked
 package io.trivet.server.raft.read;
 
