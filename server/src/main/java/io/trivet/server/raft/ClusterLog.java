@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.storage.LogState;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.Write;
@@ -12,11 +13,10 @@ import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The log as the running node provides it. */
-record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterClock clock, LongSupplier writingNanos)
+record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterClock clock, LogState log)
         implements ReplicatedLog {
     /**
      * Also tells a timed request what it has waited for. On the leader that is the disk while the log is writing, and otherwise
@@ -28,10 +28,10 @@ record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterCl
             return TimedRequest.timed(thread, Wait.LEADER, () -> writes.propose(write, deadline, thread));
         }
         long begun = scheduler.nanoTime();
-        long writing = writingNanos.getAsLong();
+        long writing = log.writingNanos();
         return writes.propose(write, deadline, thread).whenComplete((outcome, failure) -> {
             long nanos = scheduler.nanoTime() - begun;
-            long disk = Math.max(0, Math.min(nanos, writingNanos.getAsLong() - writing));
+            long disk = Math.max(0, Math.min(nanos, log.writingNanos() - writing));
             TimedRequest.waited(thread, Wait.DISK, disk);
             TimedRequest.waited(thread, Wait.MAJORITY, nanos - disk);
         });

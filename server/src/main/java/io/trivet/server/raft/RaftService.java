@@ -33,7 +33,6 @@ import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.JRaftSender;
 import io.trivet.server.raft.write.LogApplier;
 import io.trivet.server.raft.write.QueueMetrics;
-import io.trivet.server.raft.write.SpaceGate;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
@@ -207,9 +206,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.execute(reportApplied);
 
             QueueMetrics queueMetrics = new QueueMetrics(metrics);
-            SpaceGate gate = new SpaceGate(context.space()::shortage, storage.space()::compactionFreesSpace, store);
-            JRaftSender sender = new JRaftSender(context, store, clock, gate, queueMetrics);
-            ClusterLevel level = new ClusterLevel(scheduler, store, leadership, context::ask, sender);
+            JRaftSender sender = new JRaftSender(context, store, clock, queueMetrics);
+            ClusterLevel level = new ClusterLevel(scheduler, store, leadership, context.probe(), sender);
             WriteQueue writes = new WriteQueue(
                     scheduler,
                     timer,
@@ -250,7 +248,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     new DiskMonitor(context, admin, storage, config.raft().electionTimeout());
             timer.repeat(DiskMonitor.INTERVAL, disk::check);
             storage.space().start();
-            ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage::writingNanos);
+            ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
             return new RaftService(this, writes, log, admin, context);
         }
 

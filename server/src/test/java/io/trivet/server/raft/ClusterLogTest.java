@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
+import io.trivet.server.raft.storage.PlayedLog;
 import io.trivet.server.raft.write.TestQueue;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,16 +14,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterLogTest {
-    private long writingNanos;
+    private final PlayedLog disk = new PlayedLog();
 
     @Test
     void when_aWriteIsDone_then_itsRequestKnowsWhatItHasWaitedFor(@TempDir Path folder) {
         try (TestQueue node = new TestQueue(folder)) {
             node.apply(List.of(TestQueue.put(0)));
             node.elect(TestQueue.SELF);
-            assertEquals(Map.of(Wait.DISK, 3L, Wait.MAJORITY, 7L), waits(node, () -> writingNanos += 3));
+            assertEquals(Map.of(Wait.DISK, 3L, Wait.MAJORITY, 7L), waits(node, () -> disk.writingNanos += 3));
             node.elect(TestQueue.OTHER);
-            assertEquals(Map.of(Wait.LEADER, 10L), waits(node, () -> writingNanos += 3));
+            assertEquals(Map.of(Wait.LEADER, 10L), waits(node, () -> disk.writingNanos += 3));
             node.elect(null);
             assertEquals(Map.of(Wait.LEADER, 10L), waits(node, () -> node.elect(TestQueue.OTHER)));
         }
@@ -30,7 +31,7 @@ class ClusterLogTest {
 
     /** Of a write that takes 10 ns. */
     private Map<Wait, Long> waits(TestQueue node, Runnable meanwhile) {
-        ClusterLog log = new ClusterLog(node.clock, node.queue, null, null, () -> writingNanos);
+        ClusterLog log = new ClusterLog(node.clock, node.queue, null, null, disk);
         TimedRequest request = new TimedRequest(node.clock, Runnable::run, 0);
         log.propose(TestQueue.put(1), node.in(Duration.ofSeconds(1)), request);
         node.clock.advance(Duration.ofNanos(10));

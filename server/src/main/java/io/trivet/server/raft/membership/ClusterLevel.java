@@ -14,7 +14,6 @@ import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,24 +30,21 @@ public final class ClusterLevel {
     /** A raise ends sooner when this node stops leading. */
     private static final Duration RAISE_TIMEOUT = Duration.ofMinutes(1);
 
+    /** Asks all members for their status: {@link ClusterProbe} in a node. Never fails. */
+    public interface Probe {
+        CompletableFuture<ClusterStatus> ask();
+    }
+
     private final Scheduler scheduler;
     private final Store store;
     private final Leadership leadership;
-    private final Supplier<CompletableFuture<ClusterStatus>> members;
+    private final Probe members;
     private final Proposer proposer;
 
     private CompletableFuture<ClusterStatus> running = CompletableFuture.completedFuture(null);
 
-    /**
-     * @param store has the cluster's level
-     * @param members asks all members for their status
-     */
-    public ClusterLevel(
-            Scheduler scheduler,
-            Store store,
-            Leadership leadership,
-            Supplier<CompletableFuture<ClusterStatus>> members,
-            Proposer proposer) {
+    /** @param store has the cluster's level */
+    public ClusterLevel(Scheduler scheduler, Store store, Leadership leadership, Probe members, Proposer proposer) {
         this.scheduler = scheduler;
         this.store = store;
         this.leadership = leadership;
@@ -96,7 +92,7 @@ public final class ClusterLevel {
      */
     private synchronized CompletableFuture<ClusterStatus> askAndRaise() {
         if (running.isDone()) {
-            running = members.get().thenCompose(this::raise);
+            running = members.ask().thenCompose(this::raise);
         }
         return running;
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Asks every member for its status, all at the same time and with a short deadline. So any node can report on the whole
  * cluster.
  */
-final class ClusterProbe implements MemberSource {
+public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final byte[] NOTHING = {};
 
@@ -45,6 +45,7 @@ final class ClusterProbe implements MemberSource {
     }
 
     /** The status of all members. Never fails: a member that does not answer within half a second is unreachable. */
+    @Override
     public CompletableFuture<ClusterStatus> ask() {
         MemberStatus own = ownStatus.get();
         List<Member> asked = members.list();

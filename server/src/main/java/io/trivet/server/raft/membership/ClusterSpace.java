@@ -23,7 +23,7 @@ public final class ClusterSpace {
      *
      * @param self the id of this node
      */
-    ClusterSpace(String self, OwnCondition own, Leadership leadership) {
+    public ClusterSpace(String self, OwnCondition own, Leadership leadership) {
         this.self = self;
         this.own = own;
         this.leadership = leadership;
@@ -37,6 +37,11 @@ public final class ClusterSpace {
         }
         String here = own.shortage();
         return here.isEmpty() ? others : told(self, here);
+    }
+
+    /** As {@link OwnCondition#compactionFreesSpace}. */
+    public boolean compactionFreesSpace() {
+        return own.compactionFreesSpace();
     }
 
     /** Forgets what the others have said, as this node does not lead. */

@@ -4,9 +4,12 @@ package io.trivet.server.raft.membership;
  * The parts of this node's status that the leader reads before each entry. {@link OwnStatus} knows them, and tests play
  * them. Thread-safe; nothing blocks.
  */
-interface OwnCondition {
+public interface OwnCondition {
     /** Why this node has no space for more data; empty when it has. */
     String shortage();
+
+    /** Whether a compaction would free some of this node's space. */
+    boolean compactionFreesSpace();
 
     /** The cluster's level, as this node's store has it. */
     int clusterLevel();

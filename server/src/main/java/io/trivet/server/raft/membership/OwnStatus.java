@@ -48,6 +48,11 @@ public final class OwnStatus implements OwnCondition {
     }
 
     @Override
+    public boolean compactionFreesSpace() {
+        return storage.space().compactionFreesSpace();
+    }
+
+    @Override
     public int clusterLevel() {
         return store.level();
     }

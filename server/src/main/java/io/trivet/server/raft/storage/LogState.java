@@ -10,4 +10,7 @@ public interface LogState {
 
     /** How many bytes the log has after an index. */
     long bytesAfter(long index);
+
+    /** For how long the log has been writing, in sum. */
+    long writingNanos();
 }

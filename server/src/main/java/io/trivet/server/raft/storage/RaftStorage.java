@@ -113,7 +113,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
         return parts.log().isWriting();
     }
 
-    /** See {@link JRaftLogStorage#writingNanos}. */
+    @Override
     public long writingNanos() {
         return parts.log().writingNanos();
     }

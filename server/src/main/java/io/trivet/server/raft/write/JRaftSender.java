@@ -36,7 +36,7 @@ public final class JRaftSender implements WriteSender {
     private final SpaceGate space;
     private final QueueMetrics metrics;
 
-    public JRaftSender(RaftContext context, Store store, ClusterClock clock, SpaceGate space, QueueMetrics metrics) {
+    public JRaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
         this.scheduler = context.scheduler();
         this.jraft = context.jraft();
         this.raftState = context.raftState();
@@ -44,7 +44,7 @@ public final class JRaftSender implements WriteSender {
         this.transport = context.transport();
         this.store = store;
         this.clock = clock;
-        this.space = space;
+        this.space = new SpaceGate(context.space(), store);
         this.metrics = metrics;
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.write;
 
+import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -12,32 +13,22 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
  * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Other writes
  * continue. So do locks: they expire, and a client that has waited for one asks again to get it. Thread-safe.
  */
-public final class SpaceGate {
+final class SpaceGate {
     /** To compact more revisions takes long, and is done in steps elsewhere. */
     private static final int MAX_COMPACTED = 2_000;
 
-    private final Supplier<String> shortage;
-    private final BooleanSupplier compactionFreesSpace;
+    private final ClusterSpace space;
     private final Store store;
 
-    /**
-     * Lets everything pass until there is a shortage.
-     *
-     * @param shortage which member has no space, and why; empty when all have
-     * @param compactionFreesSpace whether compaction would free space
-     */
-    public SpaceGate(Supplier<String> shortage, BooleanSupplier compactionFreesSpace, Store store) {
-        this.shortage = shortage;
-        this.compactionFreesSpace = compactionFreesSpace;
+    SpaceGate(ClusterSpace space, Store store) {
+        this.space = space;
         this.store = store;
     }
 
@@ -49,7 +40,7 @@ public final class SpaceGate {
      */
     CompletableFuture<List<Outcome>> append(
             List<Write> writes, Function<List<Write>, CompletableFuture<List<Outcome>>> append) {
-        String why = shortage.get();
+        String why = space.shortage();
         if (why.isEmpty() || writes.get(0).command() instanceof Command.Compact) {
             return append.apply(writes);
         }
@@ -82,7 +73,7 @@ public final class SpaceGate {
     private CompletableFuture<List<Outcome>> compact(Function<List<Write>, CompletableFuture<List<Outcome>>> append) {
         long revision = store.revision();
         long past = revision - store.compactedRevision();
-        return past == 0 || past > MAX_COMPACTED || !compactionFreesSpace.getAsBoolean()
+        return past == 0 || past > MAX_COMPACTED || !space.compactionFreesSpace()
                 ? CompletableFuture.completedFuture(List.of())
                 : append.apply(List.of(new Write(new Command.Compact(revision))));
     }

@@ -67,6 +67,11 @@ class ClusterSpaceTest implements OwnCondition {
     }
 
     @Override
+    public boolean compactionFreesSpace() {
+        return false;
+    }
+
+    @Override
     public String shortage() {
         return own;
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 
 /** A log that is as far as a test says. */
 public final class PlayedLog implements LogState {
+    public long writingNanos;
     public long term;
     public long commitIndex;
     public Runnable whenIndexIsRead = () -> {};
@@ -24,5 +25,10 @@ public final class PlayedLog implements LogState {
     @Override
     public long bytesAfter(long index) {
         return bytesAfter.getOrDefault(index, 0L);
+    }
+
+    @Override
+    public long writingNanos() {
+        return writingNanos;
     }
 }

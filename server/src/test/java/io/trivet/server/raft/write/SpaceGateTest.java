@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.ClusterSpace;
+import io.trivet.server.raft.membership.OwnCondition;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -19,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SpaceGateTest {
+class SpaceGateTest implements OwnCondition {
     private static final byte[] KEY = {'k'};
     private static final Command PUT = new Command.Put(KEY, new byte[0], "", Condition.ALWAYS);
     private static final Command DELETE = new Command.Delete(KEY, Condition.ALWAYS);
@@ -32,7 +35,23 @@ class SpaceGateTest {
     @BeforeEach
     void open(@TempDir Path folder) {
         node = new TestQueue(folder);
-        gate = new SpaceGate(() -> shortage, () -> compactionFreesSpace, node.store);
+        node.elect(TestQueue.SELF);
+        gate = new SpaceGate(new ClusterSpace("n1", this, node.leadership), node.store);
+    }
+
+    @Override
+    public String shortage() {
+        return shortage;
+    }
+
+    @Override
+    public boolean compactionFreesSpace() {
+        return compactionFreesSpace;
+    }
+
+    @Override
+    public int clusterLevel() {
+        return Level.NEWEST;
     }
 
     @AfterEach
@@ -48,7 +67,7 @@ class SpaceGateTest {
         long entries = node.store.appliedIndex();
         shortage = "full";
 
-        Outcome refusal = new Outcome.OutOfSpace(1, "full");
+        Outcome refusal = new Outcome.OutOfSpace(1, "n1 has no space for more data: full");
         assertEquals(refusal, append(PUT));
         assertEquals(List.of(refusal), append(List.of(once("new"))));
         assertEquals(refusal, append(transaction(new Operation.Delete(KEY), new Operation.Add(KEY, 1))));
