@@ -79,6 +79,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
 
     /** Runs a step of the writer on the I/O thread, and blocks until the client has taken what it wrote. */
     private void await(Runnable step) throws IOException {
+        requireOpen(); // a writer that has failed would never call back
         CountDownLatch done = new CountDownLatch(1);
         Threads.execute(exchange.getIoThread(), () -> {
             pending = done;
@@ -90,6 +91,10 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node stops");
         }
+        requireOpen();
+    }
+
+    private void requireOpen() throws IOException {
         Exception failure = writer.failure();
         if (failure != null) {
             throw new IOException(failure.getMessage(), failure);
