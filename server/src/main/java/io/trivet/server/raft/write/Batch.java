@@ -31,7 +31,7 @@ final class Batch implements Iterable<PendingWrite> {
         count(write, 1);
     }
 
-    /** Returns whether the write was here. Quick for the oldest ones. */
+    /** Returns whether the write was here. Searches from the oldest on. */
     boolean remove(PendingWrite write) {
         boolean wasHere = pending.remove(write);
         count(write, wasHere ? -1 : 0);

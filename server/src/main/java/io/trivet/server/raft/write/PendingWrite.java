@@ -36,8 +36,8 @@ final class PendingWrite {
     /** Whether it may be in a leader's log. Only that leader's refusal makes this false again. */
     boolean isSent;
 
-    /** False from its deadline on: its client may have been told that nothing has happened. */
-    boolean maySend = true;
+    /** Whether its deadline has passed. It then never goes back into the queue, or to another leader. */
+    boolean isLate;
 
     /** Why no leader has taken it so far; null while it has only waited for its turn. */
     @Nullable FailureException refusal;

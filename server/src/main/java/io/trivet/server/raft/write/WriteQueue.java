@@ -14,7 +14,8 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that this node has to get into the leader's log. {@link #send} takes them in batches to whichever node leads,
+ * The writes that this node has to get into the leader's log. {@link #sendReady} takes them in batches to whichever node leads,
  * when the {@link Window} lets it.
  *
  * <p>No write is ever appended twice. Only a batch that the leader has refused, because it is changing, goes back to the
@@ -112,7 +113,7 @@ public final class WriteQueue {
         Scheduler.Timeout timeout = write.deadline.then(() -> expire(write));
         write.outcomes.whenComplete((outcomes, failure) -> timeout.cancel());
         if (sends) {
-            Threads.execute(thread, this::send);
+            Threads.execute(thread, this::sendReady);
         }
         return write.outcomes;
     }
@@ -133,12 +134,12 @@ public final class WriteQueue {
 
     /** Has to be called when there is a new leader, which the sender may know only a moment later. */
     public void leaderChanged() {
-        send();
-        timer.after(CachedRaftState.MAX_AGE.toNanos(), this::send);
+        sendReady();
+        timer.after(CachedRaftState.MAX_AGE.toNanos(), this::sendReady);
     }
 
     /** Sends what may go now. */
-    private void send() {
+    private void sendReady() {
         while (true) {
             Window to;
             Batch batch;
@@ -151,7 +152,18 @@ public final class WriteQueue {
             if (batch.isEmpty()) {
                 return;
             }
-            send(batch, to);
+            long sentAt = scheduler.nanoTime();
+            CompletableFuture<List<Outcome>> sent = send(batch, to, sentAt);
+            // If it has ended already, this loop sends the next: a recursion could be as deep as the queue is long.
+            Runnable next = sent.isDone() ? () -> {} : this::sendReady;
+            sent.whenComplete((outcomes, failure) -> {
+                if (failure == null) {
+                    answered(batch, to, scheduler.nanoTime() - sentAt, next);
+                    batch.complete(outcomes); // last, as the clients' callbacks may take long
+                } else {
+                    failed(batch, to, Threads.unwrap(failure), next);
+                }
+            });
         }
     }
 
@@ -162,13 +174,17 @@ public final class WriteQueue {
             return;
         }
         window = new Window(leader, sender.self().equals(leader));
-        giveUp(write -> write.isForwarded, notLeading());
+        giveUp(write -> write.isForwarded || write.isLate, notLeading());
         waiting.forEach(write -> waitForLeader(write, window.refusal));
     }
 
-    /** A node that was just elected knows the cluster's time and level only when it has applied all earlier entries. */
     private boolean maySend() {
-        return window.isOpenFor(waiting) && (!window.isHere || leadership.isEstablished());
+        return window.isOpenFor(waiting) && !isJustElected();
+    }
+
+    /** A new leader knows the cluster's time and level only when it has applied all earlier entries. */
+    private boolean isJustElected() {
+        return window.isHere && !leadership.isEstablished();
     }
 
     /** Takes the writes that may go now; none if they have to wait. */
@@ -195,81 +211,84 @@ public final class WriteQueue {
         return batch;
     }
 
-    private void send(Batch batch, Window to) {
-        long sentAt = scheduler.nanoTime();
-        CompletableFuture<List<Outcome>> sent;
+    private CompletableFuture<List<Outcome>> send(Batch batch, Window to, long now) {
         try {
-            metrics.waited(batch, to.isHere, sentAt);
-            sent = to.isHere
+            metrics.waited(batch, to.isHere, now);
+            return to.isHere
                     ? sender.append(batch.writes())
                     : sender.forward(Objects.requireNonNull(to.leader), batch.writes(), batch.deadline());
         } catch (RuntimeException | Error e) {
-            sent = CompletableFuture.failedFuture(e);
+            return CompletableFuture.failedFuture(e);
         }
-        sent.whenComplete((outcomes, failure) -> {
-            if (failure == null) {
-                answered(batch, to, scheduler.nanoTime() - sentAt);
-                batch.complete(outcomes); // last, as the clients' callbacks may take long
-            } else {
-                failed(batch, to, Threads.unwrap(failure));
-            }
-        });
     }
 
-    /** Sends the next batch, or lingers. */
-    private void answered(Batch batch, Window to, long nanos) {
+    /** @param next sends the next batch, unless the leader lingers */
+    private void answered(Batch batch, Window to, long nanos, Runnable next) {
         boolean lingers;
         synchronized (this) {
-            held -= batch.size();
+            batch.forEach(this::release);
             lingers = to.answered(batch, waiting);
         }
         if (!lingers) {
-            send();
+            next.run();
             return;
         }
         timer.after(Window.lingerNanos(nanos), () -> {
             synchronized (this) {
                 to.endLinger(batch);
             }
-            send();
+            sendReady();
         });
     }
 
-    private void failed(Batch batch, Window to, Throwable failure) {
-        List<PendingWrite> ended = new ArrayList<>();
+    /** Puts the writes back if the failure says that another leader may take them, and otherwise tells their clients. */
+    private void failed(Batch batch, Window to, Throwable failure, Runnable next) {
+        Deque<PendingWrite> ended = new ArrayDeque<>();
         synchronized (this) {
             to.failed();
             batch.lastToFirst().forEachRemaining(write -> {
-                if (!putBack(write, to, failure)) {
-                    ended.add(0, write);
+                if (!putBackOrRelease(write, to, failure)) {
+                    ended.addFirst(write);
                 }
             });
         }
-        send();
+        next.run();
         ended.forEach(write -> write.outcomes.completeExceptionally(failure));
     }
 
     /**
-     * Has a write wait at the head of the queue, if the failure says that it was not appended and another leader may take it.
+     * A leader that has refused a write gets nothing until the next {@link #retry}.
      *
-     * @return false if the write has ended with the failure; the caller tells its client
+     * @return whether the write waits again; if not, the caller tells its client of the failure
      */
-    private boolean putBack(PendingWrite write, Window from, Throwable failure) {
+    private synchronized boolean putBackOrRelease(PendingWrite write, Window from, Throwable failure) {
         if (failure instanceof FailureException refusal && isForLeaderChange(refusal) && !write.isForwarded) {
             write.isSent = false;
             waitForLeader(write, refusal);
-            if (write.maySend && !isStopping && !write.hasLostPatience()) {
+            if (!write.hasLostPatience() && putBack(write)) {
                 from.refusal = refusal;
-                waiting.addFirst(write);
-                retryLater();
                 return true;
             }
         }
-        held -= write.writes.size();
+        release(write);
         return false;
     }
 
-    private static boolean isForLeaderChange(Throwable failure) {
+    /** Has a write that was not appended wait at the head of the queue. Returns false if it is too late for that. */
+    private boolean putBack(PendingWrite write) {
+        if (write.isLate || isStopping) {
+            return false;
+        }
+        waiting.addFirst(write);
+        retryLater();
+        return true;
+    }
+
+    private void release(PendingWrite write) {
+        held -= write.writes.size();
+    }
+
+    private static boolean isForLeaderChange(FailureException failure) {
         Cause cause = Failure.causeOf(failure);
         return cause == Cause.NO_LEADER || cause == Cause.STARTING || cause == Cause.STOPPING;
     }
@@ -278,7 +297,9 @@ public final class WriteQueue {
     private void waitForLeader(PendingWrite write, @Nullable FailureException refusal) {
         if (refusal != null) {
             write.refusal = refusal;
-            write.patience = write.patience != null ? write.patience : Deadline.after(patience, scheduler);
+            write.patience = write.patience != null
+                    ? write.patience
+                    : write.deadline.earlier(Deadline.after(patience, scheduler));
         }
     }
 
@@ -304,7 +325,7 @@ public final class WriteQueue {
             }
             retryLater();
         }
-        send();
+        sendReady();
     }
 
     /**
@@ -312,47 +333,49 @@ public final class WriteQueue {
      * follower has to ask too, as a leader that is too old could not even read the message.
      */
     private void confirmLevel(PendingWrite write, Window to) {
-        level.require(write.level, write.deadline).whenComplete((confirmed, thrown) -> {
-            Throwable failure =
-                    thrown == null ? FailureException.noLeader("the leader is changing") : Threads.unwrap(thrown);
-            boolean isConfirmed = thrown == null && (!to.isHere || write.level <= level.current());
-            boolean waits;
-            synchronized (this) {
-                waits = isConfirmed && to.equals(window) && write.maySend && !isStopping;
-                if (waits) {
-                    write.levelConfirmedFor = to;
-                    write.refusal = null;
-                    waiting.addFirst(write);
-                    retryLater();
-                } else {
-                    waits = putBack(write, to, failure);
-                }
-            }
-            send();
-            if (!waits) {
-                write.outcomes.completeExceptionally(failure);
-            }
-        });
+        level.require(write.level, write.deadline)
+                .thenRun(() -> goOn(write, to))
+                .whenComplete((confirmed, failure) -> {
+                    if (failure != null && !putBackOrRelease(write, to, Threads.unwrap(failure))) {
+                        write.outcomes.completeExceptionally(Threads.unwrap(failure));
+                    }
+                    sendReady();
+                });
     }
 
-    /** At its deadline a write is never sent any more. */
-    private void expire(PendingWrite write) {
-        FailureException failure;
-        synchronized (this) {
-            write.maySend = false;
-            if (!write.isSent && waiting.remove(write)) {
-                held -= write.writes.size();
-            }
-            failure = write.isSent || write.refusal == null ? PendingWrite.timedOut() : write.refusal;
+    /** Lets a write whose level the members understand go to that leader. */
+    private synchronized void goOn(PendingWrite write, Window to) {
+        boolean isRaised = !to.isHere || write.level <= level.current();
+        if (!isRaised || !to.equals(window) || !putBack(write)) {
+            throw FailureException.noLeader("the leader is changing");
         }
-        write.outcomes.completeExceptionally(failure);
+        write.levelConfirmedFor = to;
+        write.refusal = null;
     }
 
-    /** Fails writes that wait, on the timer's thread. */
+    /**
+     * Tells a client that its time is over. A write that only waits for its turn keeps it, so that a slow disk does not cost
+     * the renewal of a lease or the release of a lock. Its outcome is then unknown, as that of a write in flight.
+     */
+    private void expire(PendingWrite write) {
+        FailureException refusal;
+        synchronized (this) {
+            write.isLate = true;
+            refusal = write.isSent
+                    ? null
+                    : isJustElected() ? FailureException.noLeader("this node does not lead yet") : write.refusal;
+            if (refusal != null && waiting.remove(write)) {
+                release(write);
+            }
+        }
+        write.outcomes.completeExceptionally(refusal != null ? refusal : PendingWrite.timedOut());
+    }
+
+    /** Takes writes out of the queue. The timer's thread tells their clients, as the caller holds the lock. */
     private void giveUp(Predicate<PendingWrite> which, FailureException failure) {
         List<PendingWrite> ended = waiting.removeIf(which);
         if (!ended.isEmpty()) {
-            ended.forEach(write -> held -= write.writes.size());
+            ended.forEach(this::release);
             timer.execute(() -> ended.forEach(write -> write.outcomes.completeExceptionally(failure)));
         }
     }
@@ -367,6 +390,7 @@ public final class WriteQueue {
         synchronized (this) {
             isStopping = true;
             ended = waiting.removeIf(write -> true);
+            ended.forEach(this::release);
         }
         ended.forEach(write -> write.outcomes.completeExceptionally(FailureException.stopping()));
     }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -427,16 +428,37 @@ class WriteQueueTest {
             assertEquals("[1] [1]", batches(), "no write is sent after its deadline");
         }
 
+        /** It may be the renewal of a lease, behind an entry that waits for a slow disk. */
         @Test
-        void when_theDeadlinePassesBeforeItsTurn_then_aWriteIsNotSent() {
+        void when_theDeadlinePassesBeforeItsTurn_then_aWriteGoesToThatLeaderButNotToTheNext() {
             node.elect(SELF);
             propose(put(1));
             CompletableFuture<Outcome> behind = propose(put(2));
             pass(TIMEOUT);
             assertEquals(UNKNOWN, failure(behind));
             sent.get(0).end();
+            pass(WriteQueue.RETRY);
+            assertEquals("[1] [2]", batches());
+
+            propose(put(3));
             pass(TIMEOUT);
-            assertEquals("[1]", batches());
+            node.elect(OTHER);
+            assertEquals("[1] [2]", batches());
+        }
+
+        /** As when the disk is full, and each write needs an entry of its own. */
+        @Test
+        void when_manyBatchesEndAtOnce_then_theStackDoesNotGrow() {
+            IntSummaryStatistics depths = new IntSummaryStatistics();
+            for (int i = 0; i < TestQueue.MAX_WRITES; i++) {
+                propose(new Write(new Command.Compact(1)))
+                        .whenComplete((outcome, failure) ->
+                                depths.accept(Thread.currentThread().getStackTrace().length));
+            }
+            node.thrownBySender = new AssertionError("expected by this test");
+            node.elect(SELF);
+            assertEquals(TestQueue.MAX_WRITES, depths.getCount());
+            assertEquals(depths.getMin(), depths.getMax());
         }
 
         /** It does not know the cluster's time and level before. A refusal would cost a follower a pause. */
@@ -445,7 +467,9 @@ class WriteQueueTest {
             node.leader = SELF;
             propose(put(1));
             receive(List.of(put(2)));
+            CompletableFuture<Outcome> hurried = node.queue.propose(put(3), node.in(PATIENCE), Runnable::run);
             pass(PATIENCE.plusSeconds(1));
+            assertEquals("NO_LEADER: this node does not lead yet", failure(hurried));
             assertEquals("", batches());
             node.leadership.started(1);
             assertEquals("[1, 2]", batches());
