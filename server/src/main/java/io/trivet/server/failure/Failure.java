@@ -26,7 +26,10 @@ public sealed interface Failure {
      */
     record Unavailable(Cause cause, String detail) implements Failure {}
 
-    /** Why nothing happened. Members send each other these names, so they stay. */
+    /**
+     * Why nothing happened. Members send each other these names, so they stay. Only services fail with {@link #OUT_OF_SPACE} and
+     * {@link #TOO_STALE}; these are never sent, and older builds could not read them.
+     */
     enum Cause {
         /** No leader is known, or the known one is gone and nothing was sent to it. */
         NO_LEADER,

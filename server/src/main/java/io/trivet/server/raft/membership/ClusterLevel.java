@@ -65,7 +65,7 @@ public final class ClusterLevel {
     }
 
     /**
-     * Whether a write of a level has to wait for {@link #require}. So has the first write of a cluster, on the leader;
+     * Whether a write of a level has to wait for {@link #require}. On the leader, the first write of a cluster waits too;
      * otherwise chance would decide whether it is revision 1 or 2.
      */
     public boolean holdsBack(int needed) {

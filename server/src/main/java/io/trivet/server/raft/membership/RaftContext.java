@@ -11,7 +11,7 @@ import io.trivet.statemachine.Store;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster as this node knows it: its members, its leader, and how the members do. Thread-safe.
+ * The parts of this node that reads, writes, elections and changes of the members all need. Thread-safe.
  *
  * @param self the id of this node
  * @param jraft this node's part in the Raft group

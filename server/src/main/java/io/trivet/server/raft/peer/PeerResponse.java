@@ -39,7 +39,10 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
         return new PeerResponse(Result.REFUSED, "", message, NOTHING);
     }
 
-    /** The answer that tells another member of a failure; what the wire has no name for becomes {@link Result#UNKNOWN}. */
+    /**
+     * The answer that tells another member of a failure; what the wire has no name for becomes {@link Result#UNKNOWN}. The code
+     * of a conflict, or of something missing, has to be that of a {@link MemberRefusal}.
+     */
     public static PeerResponse failed(Throwable thrown) {
         Failure failure = Failure.of(thrown);
         String message = String.valueOf(thrown.getMessage());
