@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
@@ -26,7 +27,7 @@ final class EtcdWrites {
     /** Has a command applied. What it could not do is a failure. */
     CompletableFuture<Outcome> write(Request request, Command command) {
         request.setSubjects(() -> subjects(command));
-        return writes.write(request, command, null, null).thenApply(ErrorAnswers::requirePossible);
+        return inTurn(request, command).thenApply(ErrorAnswers::requirePossible);
     }
 
     /** The same for a transaction, which need not change anything. */
@@ -47,7 +48,7 @@ final class EtcdWrites {
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
         return readsOtherwise && !whole.sharesEntry() && silent.isWrite() && silent.sharesEntry()
                 ? writeSilently(request, whole, silent)
-                : writes.write(request, whole, null, null);
+                : inTurn(request, whole);
     }
 
     /**
@@ -57,10 +58,21 @@ final class EtcdWrites {
     private CompletableFuture<Outcome> writeSilently(
             Request request, Command.Transaction whole, Command.Transaction silent) {
         request.authorization().require(new Write(whole));
-        return writes.write(request, silent, null, null)
+        return inTurn(request, silent)
                 .thenCompose(outcome -> outcome instanceof Outcome.Transacted done && !done.succeeded()
-                        ? writes.write(request, whole, null, null)
+                        ? inTurn(request, whole)
                         : CompletableFuture.completedFuture(outcome));
+    }
+
+    /**
+     * Proposes a write behind the tasks that its connection's thread has already. One of them may begin a watch that the client has
+     * asked for just before, and which has to tell of this write.
+     */
+    private CompletableFuture<Outcome> inTurn(Request request, Command command) {
+        return CompletableFuture.completedFuture(command)
+                .thenComposeAsync(
+                        now -> writes.write(request, now, null, null),
+                        task -> Threads.execute(request.executor(), task));
     }
 
     /** Requires that the caller may read all keys that a lease has. */
