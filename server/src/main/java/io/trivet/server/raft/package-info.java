@@ -1,7 +1,7 @@
 /**
  * The replicated log. Only this package and those below it use JRaft.
  *
- * <p>{@link io.trivet.server.raft.RaftService} opens the packages below: {@code write} and {@code read}, then
+ * <p>{@link io.trivet.server.raft.RaftService} opens the packages below: {@code write}, {@code read} and {@code election}, then
  * {@code membership}, {@code storage} and {@code peer}. Each of them knows only those after it. Nothing here knows
  * HTTP.
  */

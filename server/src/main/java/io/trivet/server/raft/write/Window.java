@@ -37,7 +37,7 @@ final class Window {
     final boolean isHere;
 
     /** Why nothing is sent now: there is no leader, or it has just refused a batch. Otherwise null. */
-    @Nullable FailureException refusal;
+    @Nullable FailureException closedBy;
 
     private int inFlight;
 
@@ -49,14 +49,14 @@ final class Window {
     Window(@Nullable PeerId leader, boolean isHere) {
         this.leader = leader;
         this.isHere = isHere;
-        this.refusal = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;
+        this.closedBy = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;
     }
 
     /** Whether the next batch of these writes may go now. */
     boolean isOpenFor(Batch waiting) {
         boolean isFree = inFlight < (isHere ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
                 && (lingersAfter == null || waiting.size() >= expectedWrites);
-        return refusal == null && (isFree || waiting.isFull());
+        return closedBy == null && (isFree || waiting.isFull());
     }
 
     void sent() {

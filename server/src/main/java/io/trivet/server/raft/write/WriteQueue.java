@@ -11,6 +11,7 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.membership.Proposer;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * The writes that this node has to get into the leader's log. {@link #sendReady} takes them in batches to whichever node leads,
  * when the {@link Window} lets it.
  *
- * <p>No write is ever appended twice. Only a batch that the leader has refused, because it is changing, goes back to the
- * head of the queue. Any other failure goes to the clients.
+ * <p>No write is ever appended twice. A batch goes back to the head of the queue only if it never reached the leader,
+ * or the leader has refused it because it is changing. Any other failure goes to the clients. The commands that a leader
+ * gives itself do not pass the queue: see {@link Proposer}.
  *
  * <p>Thread-safe; nothing blocks. A batch is sent on the thread that one of its writes came from, on the one that completed
  * the previous batch or told of a new leader, or on the timer's. No future completes while the lock is held.
@@ -37,7 +39,7 @@ public final class WriteQueue {
     /** How soon a leader that has refused is asked again: it may have been unreachable for a moment, or not ready yet. */
     static final Duration RETRY = Duration.ofMillis(50);
 
-    /** A write waits for the next leader for so many election timeouts: one until the loss is noticed, one to elect. */
+    /** From when it first misses a leader, a write waits so many election timeouts: one until all notice, one to elect. */
     private static final int ELECTIONS = 2;
 
     private final Scheduler scheduler;
@@ -99,13 +101,13 @@ public final class WriteQueue {
         boolean sends;
         synchronized (this) {
             followLeader();
-            FailureException refusal = refusalOf(write);
+            FailureException refusal = whyNotAdded(write);
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
             }
             held += write.writes.size();
             waiting.addLast(write);
-            waitForLeader(write, window.refusal);
+            waitForLeader(write, window.closedBy);
             retryLater();
             sends = maySend() && (!isSendScheduled || waiting.isFull());
             isSendScheduled |= sends;
@@ -119,7 +121,7 @@ public final class WriteQueue {
     }
 
     /** Why a write is not even added; null when it is. A message above the limit is added while the queue is empty. */
-    private @Nullable FailureException refusalOf(PendingWrite write) {
+    private @Nullable FailureException whyNotAdded(PendingWrite write) {
         if (write.isForwarded && !window.isHere) {
             return notLeading();
         } else if (isStopping) {
@@ -127,8 +129,8 @@ public final class WriteQueue {
         } else if (held == 0 || held + write.writes.size() <= maxWrites) {
             return null;
         }
-        return window.refusal != null
-                ? window.refusal
+        return window.closedBy != null
+                ? window.closedBy
                 : FailureException.unavailable(Cause.OVERLOADED, "too many writes are under way on this node");
     }
 
@@ -175,7 +177,11 @@ public final class WriteQueue {
         }
         window = new Window(leader, sender.self().equals(leader));
         giveUp(write -> write.isForwarded || write.isLate, notLeading());
-        waiting.forEach(write -> waitForLeader(write, window.refusal));
+        for (PendingWrite write : waiting) {
+            if (write.patience == null) { // otherwise its refusal says more, such as that a connection failed
+                waitForLeader(write, window.closedBy);
+            }
+        }
     }
 
     private boolean maySend() {
@@ -266,7 +272,7 @@ public final class WriteQueue {
             write.isSent = false;
             waitForLeader(write, refusal);
             if (!write.hasLostPatience() && putBack(write)) {
-                from.refusal = refusal;
+                from.closedBy = refusal;
                 return true;
             }
         }
@@ -319,9 +325,9 @@ public final class WriteQueue {
             isRetryScheduled = false;
             followLeader();
             if (window.leader != null) {
-                window.refusal = null;
+                window.closedBy = null;
             } else {
-                giveUp(PendingWrite::hasLostPatience, Objects.requireNonNull(window.refusal));
+                giveUp(PendingWrite::hasLostPatience, Objects.requireNonNull(window.closedBy));
             }
             retryLater();
         }
@@ -371,12 +377,17 @@ public final class WriteQueue {
         write.outcomes.completeExceptionally(refusal != null ? refusal : PendingWrite.timedOut());
     }
 
-    /** Takes writes out of the queue. The timer's thread tells their clients, as the caller holds the lock. */
+    /**
+     * Takes writes out of the queue. The timer's thread tells their clients, as the caller holds the lock.
+     *
+     * @param failure for those that have no refusal of their own
+     */
     private void giveUp(Predicate<PendingWrite> which, FailureException failure) {
         List<PendingWrite> ended = waiting.removeIf(which);
         if (!ended.isEmpty()) {
             ended.forEach(this::release);
-            timer.execute(() -> ended.forEach(write -> write.outcomes.completeExceptionally(failure)));
+            timer.execute(() -> ended.forEach(
+                    write -> write.outcomes.completeExceptionally(Objects.requireNonNullElse(write.refusal, failure))));
         }
     }
 

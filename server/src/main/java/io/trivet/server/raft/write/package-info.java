@@ -2,7 +2,7 @@
  * The way of a write into the log, and of its outcome back.
  *
  * <ol>
- *   <li>{@link WriteQueue} holds the write until it is its turn, and puts it into a batch.
+ *   <li>{@code ClusterLog} adds the write to {@link WriteQueue}, which puts it into a batch when {@link Window} says so.
  *   <li>{@link JRaftSender} appends the batch if this node leads and {@link SpaceGate} lets it pass. Otherwise it sends
  *       the batch to the leader, where {@code PeerService} adds it to that node's queue.
  *   <li>JRaft has a majority sync the entry, each in its {@code JRaftLogStorage}.

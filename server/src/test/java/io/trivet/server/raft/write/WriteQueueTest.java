@@ -338,6 +338,16 @@ class WriteQueueTest {
         }
 
         @Test
+        void when_theLeaderCannotBeReachedAndNoneFollows_then_theClientHearsWhy() {
+            node.elect(OTHER);
+            CompletableFuture<Outcome> write = propose(put(1));
+            sent.get(0).fail(FailureException.noLeader("cannot connect to n2"));
+            node.elect(null);
+            pass(PATIENCE);
+            assertEquals("NO_LEADER: cannot connect to n2", failure(write));
+        }
+
+        @Test
         void when_tooManyWaitForALeader_then_moreAreRefusedForThatReason() {
             for (int round = 0; round < 2; round++) { // those that have given up leave their places
                 IntStream.range(0, TestQueue.MAX_WRITES)
