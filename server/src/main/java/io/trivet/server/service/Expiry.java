@@ -55,8 +55,11 @@ public final class Expiry implements AutoCloseable {
 
     /** Ends what is over, step by step, if this node leads. Completes after the last step, also if that failed. */
     CompletableFuture<Void> expire() {
-        if (running.isDone()) {
-            hasBegun &= log.isLeader();
+        if (!log.isLeader()) {
+            hasBegun = false;
+            // The last write may have followed another leader, and may wait for it until after this node leads again.
+            running = CompletableFuture.completedFuture(null);
+        } else if (running.isDone()) {
             running = CompletableFuture.completedFuture(null)
                     .thenCompose(begin -> expireNext())
                     .exceptionally(failure -> {

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 public class AppliedLog implements ReplicatedLog {
     final List<Command> proposed = new ArrayList<>();
     boolean leader = true;
+
+    /** Whether writes get lost, and are never answered. */
+    boolean losesWrites;
+
     long term = 1;
     long now;
 
@@ -40,7 +44,9 @@ public class AppliedLog implements ReplicatedLog {
     @Override
     public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
         proposed.add(write.command());
-        return CompletableFuture.completedFuture(apply(List.of(write.command())));
+        return losesWrites
+                ? new CompletableFuture<>()
+                : CompletableFuture.completedFuture(apply(List.of(write.command())));
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,21 @@ class ExpiryTest {
         log.leader = false;
         expireAt(2_000);
         assertEquals(1, store.keys(), "only a leader ends anything");
+    }
+
+    @Test
+    void when_aWriteWasLostToAnotherLeader_then_theNextTermDoesNotWaitForIt() {
+        put("a", 500);
+        log.now = 1_501;
+        log.losesWrites = true;
+        expiry.expire();
+        log.leader = false;
+        expiry.expire();
+        log.leader = true;
+        log.losesWrites = false;
+
+        expiry.expire().orTimeout(10, TimeUnit.SECONDS).join();
+        assertEquals(0, store.keys());
     }
 
     /** The node stops meanwhile, which is no error to log. */
