@@ -8,6 +8,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** An object in a body, with its place in there, which every error message names. Every accessor may throw a 400. */
@@ -47,7 +48,9 @@ public final class JsonObject {
         for (Iterator<String> there = fields.fieldNames(); there.hasNext(); ) {
             String name = there.next();
             if (!names.contains(name)) {
-                throw wrong(JsonMistakes.excerpt(name), "is not known here; known are " + String.join(", ", names));
+                throw wrong(
+                        JsonMistakes.excerpt(name),
+                        "is not known here; known are " + String.join(", ", new TreeSet<>(names)));
             }
         }
     }
