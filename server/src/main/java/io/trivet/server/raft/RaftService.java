@@ -280,7 +280,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
 
     @Override
     public long freeBytes() {
-        return resources.config.dataDir().toFile().getUsableSpace();
+        return resources.storage.space().freeBytes();
     }
 
     @Override

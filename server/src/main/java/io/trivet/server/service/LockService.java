@@ -160,7 +160,7 @@ public final class LockService implements AutoCloseable {
         @Override
         void attempt() {
             if (client.hasLeft()) { // it is passed over as soon as the log hears no more of it
-                end(null, unavailable(Cause.STOPPING, "the client has left"));
+                end(null, FailureException.unavailable(Cause.STOPPING, "the client has left"));
                 return;
             }
             boolean isLast = end.hasPassed();

@@ -52,7 +52,7 @@ abstract class WaitingRequest<T> {
         woken = new CompletableFuture<>();
         changes.add(key, wake); // before the try, so that no change is missed
         if (isStopping) {
-            end(null, unavailable(Cause.STOPPING, "this node is shutting down; ask another"));
+            end(null, FailureException.unavailable(Cause.STOPPING, "this node is shutting down; ask another"));
         } else if (!client.isAllowed()) {
             end(null, FailureException.tokenEnded());
         } else {
@@ -93,9 +93,5 @@ abstract class WaitingRequest<T> {
         } else {
             answer.completeExceptionally(failure);
         }
-    }
-
-    static FailureException unavailable(Cause cause, String detail) {
-        return FailureException.unavailable(cause, detail);
     }
 }

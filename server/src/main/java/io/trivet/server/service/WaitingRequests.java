@@ -2,6 +2,7 @@ package io.trivet.server.service;
 
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -40,7 +41,8 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
     CompletableFuture<T> begin(R request) {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();
-            return keys.counted(CompletableFuture.failedFuture(WaitingRequest.unavailable(Cause.OVERLOADED, refusal)));
+            return keys.counted(
+                    CompletableFuture.failedFuture(FailureException.unavailable(Cause.OVERLOADED, refusal)));
         }
         long number = begun.incrementAndGet();
         all.put(number, request);

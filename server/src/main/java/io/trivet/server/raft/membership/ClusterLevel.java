@@ -81,9 +81,12 @@ public final class ClusterLevel {
     public CompletableFuture<Void> require(int needed, Deadline deadline) {
         return !holdsBack(needed)
                 ? CompletableFuture.completedFuture(null)
-                : deadline.bound(
-                        askAndRaise().thenAccept(found -> check(needed, found)),
-                        () -> FailureException.noLeader("the cluster's level was not raised in time"));
+                : deadline.bound(askAndRaise().thenAccept(found -> check(needed, found)), ClusterLevel::notRaised);
+    }
+
+    /** The failure of a write whose deadline passes while it waits for {@link #require}. */
+    public static FailureException notRaised() {
+        return FailureException.noLeader("the cluster's level was not raised in time");
     }
 
     /**

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /** Appends the commands that the leader gives itself, such as a change of the members. Never blocks. */
 public interface Proposer {
     /**
-     * Appends a command as an entry of its own, whatever the cluster's level is.
+     * Appends a command as an entry of its own, at any level of the cluster.
      *
      * @return its outcome. Fails with {@link Failure.Unavailable} when this node does not lead, and with
      *     {@link Failure.Unknown} when it stops leading meanwhile, or at the deadline

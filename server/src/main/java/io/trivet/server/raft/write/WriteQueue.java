@@ -207,7 +207,7 @@ public final class WriteQueue {
                 batch.addLast(next);
             } else {
                 Window to = window;
-                next.refusal = FailureException.noLeader("the cluster's level was not raised in time");
+                next.refusal = ClusterLevel.notRaised();
                 timer.execute(() -> confirmLevel(next, to));
             }
         }

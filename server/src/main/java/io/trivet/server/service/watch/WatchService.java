@@ -166,12 +166,8 @@ public final class WatchService implements AutoCloseable {
         return watch;
     }
 
-    private static FailureException unavailable(Cause cause, String detail) {
-        return FailureException.unavailable(cause, detail);
-    }
-
     private static FailureException stopped() {
-        return unavailable(Cause.STOPPING, "this node is shutting down; ask another");
+        return FailureException.unavailable(Cause.STOPPING, "this node is shutting down; ask another");
     }
 
     private void closed(Watch watch) {
@@ -208,7 +204,7 @@ public final class WatchService implements AutoCloseable {
     }
 
     private static FailureException withoutLeader() {
-        return unavailable(Cause.NO_LEADER, "this node has heard of no leader for a while");
+        return FailureException.noLeader("this node has heard of no leader for a while");
     }
 
     private void checkAllowed() {
