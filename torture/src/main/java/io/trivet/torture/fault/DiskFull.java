@@ -1,5 +1,6 @@
 package io.trivet.torture.fault;
 
+import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.NodeProcess;
@@ -19,9 +20,7 @@ final class DiskFull implements Fault {
     private static final int STORAGE_FAILED = 6;
     private static final Duration START = Duration.ofSeconds(3);
 
-    /** A node that fails still answers pending requests for half a second before it ends. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
-
+    private static final String KEY = FaultRunner.KEYS + "room";
     private static final Duration READY = Duration.ofSeconds(60);
 
     @Override
@@ -75,17 +74,24 @@ final class DiskFull implements Fault {
         } finally {
             disk.free();
         }
-        Poll.pause(LAST_WORDS);
+        awaitWriteOrEnd(node);
         injection.note(
                 node.exitStatus().isEmpty()
                         ? "ran on"
                         : "ended with exit code " + node.exitStatus().getAsInt());
         injection.bringBack(node, STORAGE_FAILED);
-        Poll.until(
-                node + " is ready with room again",
-                READY,
-                () -> node.exitStatus().isPresent() || node.client().ready());
+        awaitWriteOrEnd(node);
         injection.bringBack(node, STORAGE_FAILED);
         injection.restored(node);
+    }
+
+    /** RocksDB keeps the error of a flush until the next write, so a node may end some time after it has room again. */
+    private static void awaitWriteOrEnd(NodeProcess node) {
+        Poll.until(
+                node + " applies a write with room again",
+                READY,
+                () -> node.exitStatus().isPresent()
+                        || (node.client().put(KEY, "", WriteOptions.PLAIN).ok()
+                                && node.client().get(KEY).ok()));
     }
 }
