@@ -13,6 +13,10 @@ import java.util.Map;
 final class Release {
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
+    /** Without the second compiler, Maven needs about half the CPU time. */
+    private static final Map<String, String> ENVIRONMENT =
+            Map.of("TRIVET_BUILD", "", "MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
+
     private Release() {}
 
     /** Builds a commit if that has not been done yet. Skips the test where the history is missing. */
@@ -31,6 +35,6 @@ final class Release {
     }
 
     private static Tool bash(String command) {
-        return Tool.run(LIMIT, Map.of("TRIVET_BUILD", ""), List.of("bash", "-o", "pipefail", "-c", command));
+        return Tool.run(LIMIT, ENVIRONMENT, List.of("bash", "-o", "pipefail", "-c", command));
     }
 }

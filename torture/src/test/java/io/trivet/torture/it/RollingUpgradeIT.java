@@ -29,6 +29,8 @@ class RollingUpgradeIT {
     private static final String FIRST_RELEASE = "0c91bb4168519097ee03b934c8cbe533ad3db374";
     private static final String SECOND_RELEASE = "95d12e7fe8af8743abb96fe915ba4c00dfe72754";
     private static final String THIRD_RELEASE = "6725cacbbbbe84f2eb5cb7174ab722975e8e9e0a";
+    private static final String FOURTH_RELEASE = "eb6e410bf01ea11e6ad51904dc43317483e9b225";
+    private static final int TODAYS_LEVEL = 6;
     private static final int BETWEEN_STEPS = 150;
 
     /** Far longer than an election takes, also on a machine that stands still for some seconds. */
@@ -40,7 +42,7 @@ class RollingUpgradeIT {
 
     /** @param level that of the release */
     @ParameterizedTest
-    @CsvSource({FIRST_RELEASE + ",1", SECOND_RELEASE + ",4", THIRD_RELEASE + ",5"})
+    @CsvSource({FIRST_RELEASE + ",1", SECOND_RELEASE + ",4", THIRD_RELEASE + ",5", FOURTH_RELEASE + ",6"})
     void when_nodesAreUpgradedInTurnUnderLoad_then_nothingIsLost(String release, int level) {
         old = Release.build(release);
         ClusterSpec spec = ClusterSpec.of("upgrade-" + level, 3).with("raft.snapshot_log_entries", "200");
@@ -62,11 +64,13 @@ class RollingUpgradeIT {
                 makeLeader(cluster, last);
                 restart(cluster, load, second, today);
                 restart(cluster, load, last, today);
-                Poll.until("every node has the new level", Clusters.PATIENCE, () -> haveRisen(cluster.nodes(), level));
+                Poll.until("every node has today's level", Clusters.PATIENCE, () -> haveTodaysLevel(cluster.nodes()));
                 load.awaitAcknowledged(BETWEEN_STEPS, Clusters.PATIENCE);
                 load.stop();
             }
-            assertNoWayBack(cluster.nodes().get(0), level);
+            if (level < TODAYS_LEVEL) {
+                assertNoWayBack(cluster.nodes().get(0), level);
+            }
             Clusters.revive(cluster);
             Restarts.readAll(cluster, history);
             Verdict.assertCorrect(history);
@@ -117,9 +121,9 @@ class RollingUpgradeIT {
                 .count();
     }
 
-    private static boolean haveRisen(List<NodeProcess> nodes, int before) {
+    private static boolean haveTodaysLevel(List<NodeProcess> nodes) {
         return nodes.stream()
-                .allMatch(node -> node.client().cluster().stream().anyMatch(view -> view.level() > before));
+                .allMatch(node -> node.client().cluster().stream().anyMatch(view -> view.level() == TODAYS_LEVEL));
     }
 
     private void assertNoWayBack(NodeProcess node, int level) {
