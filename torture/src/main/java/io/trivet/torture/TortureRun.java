@@ -303,12 +303,7 @@ final class TortureRun {
         List<Long> begun = leaders.stream().map(LeaderSpan::start).toList();
         checks.put(
                 "what ends by itself ends on time",
-                ExpiryCheck.check(
-                        load.expiring(),
-                        events,
-                        begun,
-                        (from, to) -> writes.longestSilence(from, to, to).toNanos(),
-                        end));
+                ExpiryCheck.check(load.expiring(), events, begun, writes.resumptions(ExpiryCheck.STANDSTILL), end));
         notes.add(LockCheck.summary(load.locking()));
         checks.put("a lock has one holder, and no other writes under it", LockCheck.check(load.locking(), events));
         checks.put("every answer is within the contract", history.complaints());

@@ -8,13 +8,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.LongBinaryOperator;
+import java.util.stream.LongStream;
 
 /**
  * Checks when records ended, by the first message that said so: never before their time was over, and soon after it. Leases have their whole
- * ttl again whenever a leader begins; a record with a ttl of its own may stay for another 5 s if it came due without a leader.
+ * ttl again whenever a leader begins. What came due without a leader, or while the leader could not write, may stay for another 5 s.
  */
 public final class ExpiryCheck {
+
+    /**
+     * When no write succeeds for so long, the store may count that as a time without a leader: it does after 2.5 s without
+     * the time in the log, which is written every 1.25 s at least.
+     */
+    public static final Duration STANDSTILL = Duration.ofMillis(1_250);
 
     /** A second is promised, while there is a leader. One that hangs for a moment is still the leader afterwards. */
     private static final long LATE = Duration.ofSeconds(3).toNanos();
@@ -22,18 +28,18 @@ public final class ExpiryCheck {
     /** How long before a new leader something may have come due, or after it, and count as due without a leader. */
     private static final long AROUND = Duration.ofMillis(1_500).toNanos();
 
-    /** How long after a new leader it may then stay. */
-    private static final long GRACE = AROUND + Duration.ofSeconds(5).toNanos() + LATE;
+    /** How much longer it may then stay, unless its ttl is shorter. */
+    private static final long GRACE = Duration.ofSeconds(5).toNanos();
 
     private final Map<String, Event> ends = new HashMap<>();
     private final List<Long> leaders;
-    private final LongBinaryOperator standstill;
+    private final List<Long> resumptions;
     private final long end;
     private final List<String> violations = new ArrayList<>();
 
-    private ExpiryCheck(List<Long> leaders, LongBinaryOperator standstill, long end) {
+    private ExpiryCheck(List<Long> leaders, List<Long> resumptions, long end) {
         this.leaders = leaders;
-        this.standstill = standstill;
+        this.resumptions = resumptions;
         this.end = end;
     }
 
@@ -42,17 +48,16 @@ public final class ExpiryCheck {
      *
      * @param events what all watches were told
      * @param leaders when a node began to lead; times are by {@link System#nanoTime()}
-     * @param standstill the longest time between two instants in which no write was done: a machine or a disk may stand still, which does
-     *     not count
+     * @param resumptions when writes succeeded again after a {@link #STANDSTILL}, also under the same leader
      * @param end until when events were awaited
      */
     public static List<String> check(
             Collection<Lifetime> lifetimes,
             Collection<Event> events,
             List<Long> leaders,
-            LongBinaryOperator standstill,
+            List<Long> resumptions,
             long end) {
-        ExpiryCheck check = new ExpiryCheck(leaders, standstill, end);
+        ExpiryCheck check = new ExpiryCheck(leaders, resumptions, end);
         events.forEach(event -> event.expired().stream()
                 .filter(key -> key.startsWith(ExpiringClient.PREFIX))
                 .forEach(key -> check.ends.merge(key, event, ExpiryCheck::first)));
@@ -81,9 +86,9 @@ public final class ExpiryCheck {
             long ended = told == null ? end : told.time();
             if (told != null && ended < one.earliestEnd()) {
                 violations.add(key + " ended " + millis(one.earliestEnd() - ended) + " early: " + one + ", " + told);
-            } else if (ended > latestEnd(one, ended)
-                    && ended - standstill.applyAsLong(one.due(), ended) > latestEnd(one, ended)) {
-                violations.add(key + " was still there " + millis(ended - one.due()) + " after its time: " + one);
+            } else if (ended > latestEnd(one, ended)) {
+                violations.add(key + " was still there " + millis(ended - one.due()) + " after its time: " + one + ", "
+                        + (told == null ? "to the end" : told));
             }
         }
     }
@@ -91,10 +96,13 @@ public final class ExpiryCheck {
     /** A new leader first commits what the one before has left in the log, and is known as the leader a moment after that. */
     private long latestEnd(Lifetime one, long ended) {
         boolean isLease = !one.lease.isEmpty();
-        return leaders.stream()
+        LongStream afterElections = leaders.stream()
                 .filter(began -> (isLease || began > one.due() - AROUND) && began < ended + AROUND)
-                .mapToLong(began -> began + (isLease ? AROUND + one.ttl.toNanos() + LATE : GRACE))
-                .reduce(one.due() + LATE, Math::max);
+                .mapToLong(began -> began + AROUND + (isLease ? one.ttl.toNanos() : GRACE));
+        LongStream afterStandstills = resumptions.stream()
+                .filter(resumed -> resumed > one.due() - AROUND && resumed < ended + AROUND)
+                .mapToLong(resumed -> resumed + Math.min(GRACE, one.ttl.toNanos()));
+        return LongStream.concat(afterElections, afterStandstills).reduce(one.due(), Math::max) + LATE;
     }
 
     private static String millis(long nanos) {

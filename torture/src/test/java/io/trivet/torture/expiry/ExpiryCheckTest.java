@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,7 +32,7 @@ class ExpiryCheckTest {
                 "expiring/b, 1200, -5000, 'expiring/b ended, and nobody had said when'",
             })
     void when_aRecordEnds_then_itIsOnTimeOrFound(String key, long ended, long leader, String violation) {
-        requireFound(violation, "", key, ended, leader, 0);
+        requireFound(violation, "", key, ended, leader, List.of());
     }
 
     /** Each leader that begins renews them, also long before they are due. */
@@ -47,17 +46,27 @@ class ExpiryCheckTest {
                 "990, -5000, expiring/a ended 10 ms early",
             })
     void when_aLeaseEnds_then_aLeaderMayHaveRenewedIt(long ended, long leader, String violation) {
-        requireFound(violation, "7", "expiring/a", ended, leader, 0);
+        requireFound(violation, "7", "expiring/a", ended, leader, List.of());
     }
 
-    @Test
-    void when_nothingCouldBeWrittenForAWhile_then_thatDoesNotCount() {
-        requireFound(null, "", "expiring/a", 4500, -5000, 600);
-        requireFound("expiring/a was still there 3490 ms after its time", "", "expiring/a", 4500, -5000, 400);
+    /** The store takes that for a time without a leader, although the term is the same. */
+    @ParameterizedTest
+    @CsvSource(
+            nullValues = "-",
+            value = {
+                "'', 6900, 3000, -",
+                "7, 6900, 3000, -",
+                "'', 7100, 3000, expiring/a was still there 6090 ms after its time",
+                "'', 4500, -1000, expiring/a was still there",
+                "'', 4500, 9000, expiring/a was still there",
+            })
+    void when_theLeaderCouldNotWriteForAWhile_then_aRecordMayStayForItsTtl(
+            String lease, long ended, long resumed, String violation) {
+        requireFound(violation, lease, "expiring/a", ended, -9000, List.of(nanos(resumed)));
     }
 
     private static void requireFound(
-            String violation, String lease, String key, long ended, long leader, long standstill) {
+            String violation, String lease, String key, long ended, long leader, List<Long> resumptions) {
         Lifetime one = new Lifetime(Duration.ofSeconds(1), 0);
         one.lease = lease;
         one.keys.add("expiring/a");
@@ -65,8 +74,8 @@ class ExpiryCheckTest {
         List<Event> events = List.of(
                 new Event("node1", 8, nanos(ended + 20), Map.of(key, Optional.empty()), Set.of(key)),
                 new Event("node2", 8, nanos(ended), Map.of(key, Optional.empty()), Set.of(key)));
-        List<String> violations = ExpiryCheck.check(
-                List.of(one), events, List.of(nanos(leader)), (from, to) -> nanos(standstill), nanos(2000));
+        List<String> violations =
+                ExpiryCheck.check(List.of(one), events, List.of(nanos(leader)), resumptions, nanos(2000));
         assertEquals(violation == null ? 0 : 1, violations.size(), violations::toString);
         violations.forEach(found -> assertEquals(violation, found.substring(0, violation.length())));
     }
