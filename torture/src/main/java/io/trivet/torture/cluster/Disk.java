@@ -19,7 +19,11 @@ public final class Disk {
     private static final Duration COMMAND = Duration.ofSeconds(20);
     private static final Path MOUNTS = Path.of("/proc/self/mounts");
     private static final String ROOMY = "2g";
-    private static final int INODES = 10_000;
+
+    /** For a power loss, each file that was ever synced is kept with a note: 10,000 inodes would last for four minutes. */
+    private static final int INODES = 1_000_000;
+
+    private static final int FEW_INODES = 10_000;
     private static final String INODE_TAKERS = ".inodes";
     private static final int ATTEMPTS = 50;
     private static final int SLACK_KIB = 64;
@@ -90,9 +94,10 @@ public final class Disk {
 
     /** Makes empty files until there is no free inode. */
     public void takeInodes() {
+        remount("nr_inodes=" + FEW_INODES).checked();
         try {
             Path folder = Files.createDirectory(mount.resolve(INODE_TAKERS));
-            for (int i = 0; i < INODES; i++) {
+            for (int i = 0; i < FEW_INODES; i++) {
                 Files.createFile(folder.resolve(Integer.toString(i)));
             }
         } catch (IOException e) {
@@ -116,7 +121,11 @@ public final class Disk {
     }
 
     private Tool resize(String size) {
-        return Tool.run(COMMAND, Map.of(), List.of("mount", "-o", "remount,size=" + size, mount.toString()));
+        return remount("size=" + size);
+    }
+
+    private Tool remount(String option) {
+        return Tool.run(COMMAND, Map.of(), List.of("mount", "-o", "remount," + option, mount.toString()));
     }
 
     private long usedKib() {
