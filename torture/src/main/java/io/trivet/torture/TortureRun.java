@@ -151,6 +151,9 @@ final class TortureRun {
                 progress(System.nanoTime() - start, leaders, faults);
             }
             faults.await();
+            faults.problems()
+                    .forEach(
+                            problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
             checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", liveness(cluster));
             faults.healAll(LIVENESS);
             if (options.nodes() > 1) {
