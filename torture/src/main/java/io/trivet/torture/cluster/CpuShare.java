@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ public final class CpuShare implements AutoCloseable {
 
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
     private static final int PERIOD_MICROS = 100_000;
+    private static final Duration DELETION = Duration.ofSeconds(10);
 
     private final Path parent;
     private final Path group;
@@ -59,14 +61,19 @@ public final class CpuShare implements AutoCloseable {
 
     @Override
     public void close() {
+        Poll.until(group + " can be deleted", DELETION, this::delete);
+    }
+
+    /** Returns false while the group is busy: a thread that is ending cannot be moved, and counts until it has ended. */
+    private boolean delete() {
         try {
             for (String pid : Files.readAllLines(group.resolve("cgroup.procs"))) {
                 release(pid);
             }
-            Files.delete(group);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return group.toFile().delete();
     }
 
     private void release(String pid) throws IOException {
