@@ -1,25 +1,35 @@
 package io.trivet.torture.it;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.DurableData;
 import io.trivet.torture.history.History;
+import io.trivet.torture.workload.DataSet;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** All nodes lose power at once, and nothing that was acknowledged. */
+/** Nodes lose power, and nothing that they have acknowledged or need for their start. */
 @Tag("full")
 class PowerLossIT {
 
     private static final int ROUNDS = 2;
     private static final int WRITES = 500;
     private static final int CLIENTS = 8;
+    private static final int IN_FLIGHT = 16;
+
+    /** Enough that a node is busy for a while when it loads a snapshot with it. */
+    private static final DataSet DATA = new DataSet("data", 300, 64 << 10);
 
     private final History history = new History();
 
@@ -46,5 +56,38 @@ class PowerLossIT {
             }
         }
         Verdict.assertCorrect(history);
+    }
+
+    /** JRaft has deleted the snapshot before by then. */
+    @Test
+    void when_aFollowerLosesPowerBeforeItHasLoadedAReceivedSnapshot_then_itStartsWithThatSnapshot() {
+        ClusterSpec spec = ClusterSpec.of("power-loss-install", 3)
+                .with("raft.snapshot_log_entries", "20")
+                .withPreload(new DurableData());
+        try (LocalCluster cluster = Clusters.start(spec)) {
+            NodeProcess follower =
+                    cluster.others(cluster.awaitLeader(Clusters.PATIENCE)).get(0);
+            List<NodeProcess> others = cluster.others(follower);
+            follower.kill9();
+            DATA.put(others, 0, IN_FLIGHT);
+            SnapshotFiles.awaitMore(others, 2, () -> others.get(0).client().put("k", "v", WriteOptions.PLAIN));
+            long had = SnapshotFiles.newest(follower);
+
+            follower.start();
+            Poll.until(
+                    follower + " has received a snapshot",
+                    Clusters.PATIENCE,
+                    () -> SnapshotFiles.newest(follower) > had);
+            follower.kill9();
+            DurableData.losePower(follower.dataDir());
+            follower.start();
+
+            Poll.until(
+                    follower + " serves or ends",
+                    Clusters.PATIENCE,
+                    () -> !follower.alive() || follower.client().ready());
+            assertTrue(follower.alive(), follower::logTail);
+            Verdict.assertNone("it has the data", DATA.differences(follower, 0, Restarts.revision(cluster), IN_FLIGHT));
+        }
     }
 }

@@ -150,13 +150,17 @@ final class PartialSnapshot {
         }
     }
 
-    /** Moves a snapshot that has arrived as a whole into a folder, which is made. */
+    /**
+     * Moves a snapshot that has arrived as a whole into a folder, which is made and synced. JRaft deletes the snapshot before
+     * as soon as it has this one, and syncs only the folder above.
+     */
     void moveTo(Path checkpoint, CheckpointManifest manifest) throws IOException {
         Disk.makeFolders(checkpoint);
         for (Part part : manifest.parts()) {
             Files.move(file(part), checkpoint.resolve(part.name()));
         }
         Files.move(folder.resolve(CheckpointManifest.FILE_NAME), checkpoint.resolve(CheckpointManifest.FILE_NAME));
+        Disk.syncFolder(checkpoint);
         Disk.deleteTree(folder);
         loggedAt = 0;
     }

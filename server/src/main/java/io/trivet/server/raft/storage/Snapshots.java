@@ -193,9 +193,6 @@ public final class Snapshots {
             lastRevision = manifest.revision();
             lastIndex = index;
             if (started) {
-                // JRaft discards its log next, but does not sync the files that it has received and renamed.
-                Disk.syncFolder(folder);
-                Disk.syncFolder(Disk.parent(folder));
                 release(reader);
             }
             return true;
