@@ -362,9 +362,10 @@ public final class DataFolder implements AutoCloseable {
                     null);
         }
         // JRaft creates missing folders, but does not sync the one that contains them. Its vote and its snapshots could
-        // then be lost with their folders.
+        // then be lost with their folders. It also relies on what it finds in them, which a kill may have kept from
+        // being synced.
         for (String part : List.of("log", "meta", "snapshot")) {
-            Files.createDirectories(raft().resolve(part));
+            Disk.sync(Files.createDirectories(raft().resolve(part)));
         }
         Disk.sync(raft());
         Disk.sync(root);

@@ -1,5 +1,6 @@
 package io.trivet.torture.it;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +15,9 @@ import io.trivet.torture.workload.DataSet;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +62,27 @@ class PowerLossIT {
         Verdict.assertCorrect(history);
     }
 
-    /** JRaft has deleted the snapshot before by then. */
+    /** A kill can come between JRaft's rename of a vote or a snapshot and its sync. After the start the node relies on both. */
+    @Test
+    void when_aNodeStarts_then_whatItFindsOfVotesAndSnapshotsOutlastsAPowerLoss() throws IOException {
+        try (LocalCluster cluster =
+                Clusters.start(ClusterSpec.of("power-loss-start", 3).withPreload(new DurableData()))) {
+            NodeProcess follower =
+                    cluster.others(cluster.awaitLeader(Clusters.PATIENCE)).get(0);
+            follower.kill9();
+            Path raft = follower.dataDir().resolve("raft");
+            List<Path> renamed = List.of(
+                    Files.createFile(raft.resolve("meta/renamed")), Files.createFile(raft.resolve("snapshot/renamed")));
+
+            Clusters.revive(cluster);
+            follower.kill9();
+            DurableData.losePower(follower.dataDir());
+
+            assertEquals(renamed, renamed.stream().filter(Files::exists).toList());
+        }
+    }
+
+    /** JRaft has deleted the previous snapshot by then. */
     @Test
     void when_aFollowerLosesPowerBeforeItHasLoadedAReceivedSnapshot_then_itStartsWithThatSnapshot() {
         ClusterSpec spec = ClusterSpec.of("power-loss-install", 3)
