@@ -31,7 +31,7 @@ public final class CpuShare implements AutoCloseable {
             limit(ProcessHandle.current().pid(), 100 * Runtime.getRuntime().availableProcessors())
                     .close();
             return Optional.empty();
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException | IllegalStateException e) {
             return Optional.of("no control group for processors can be made: " + e.getMessage());
         }
     }
