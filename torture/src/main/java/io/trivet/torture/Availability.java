@@ -4,8 +4,6 @@ import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Outcome;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /** The times at which a cluster served: a write, or a read that had to be linearizable, succeeded. */
 public final class Availability {
@@ -18,14 +16,6 @@ public final class Availability {
                 .mapToLong(Operation::end)
                 .sorted()
                 .toArray();
-    }
-
-    /** The times of the answers that ended a silence of at least this length. */
-    public List<Long> resumptions(Duration silence) {
-        return IntStream.range(1, answers.length)
-                .filter(i -> answers[i] - answers[i - 1] >= silence.toNanos())
-                .mapToObj(i -> answers[i])
-                .toList();
     }
 
     /**

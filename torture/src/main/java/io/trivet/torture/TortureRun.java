@@ -26,6 +26,7 @@ import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Replay;
 import io.trivet.torture.report.HtmlPage;
 import io.trivet.torture.watch.Event;
+import io.trivet.torture.watch.RevisionTimes;
 import io.trivet.torture.watch.WatchCheck;
 import io.trivet.torture.watch.Watcher;
 import io.trivet.torture.workload.RecordingClient;
@@ -300,13 +301,12 @@ final class TortureRun {
                         Replay.written(multiKeyCalls),
                         UNRECORDED));
         notes.add(ExpiryCheck.summary(load.expiring()));
-        List<Event> events =
-                watchers.stream().flatMap(watcher -> watcher.events().stream()).toList();
-        Availability writes = new Availability(history.appliedWrites());
+        List<Event> events = watchers.stream()
+                .flatMap(watcher -> watcher.events().stream())
+                .map(new RevisionTimes(history.operations())::backdate)
+                .toList();
         List<Long> begun = leaders.stream().map(LeaderSpan::start).toList();
-        checks.put(
-                "what ends by itself ends on time",
-                ExpiryCheck.check(load.expiring(), events, begun, writes.resumptions(ExpiryCheck.STANDSTILL), end));
+        checks.put("what ends by itself ends on time", ExpiryCheck.check(load.expiring(), events, begun, end));
         notes.add(LockCheck.summary(load.locking()));
         checks.put("a lock has one holder, and no other writes under it", LockCheck.check(load.locking(), events));
         checks.put("every answer is within the contract", history.complaints());

@@ -53,16 +53,6 @@ class AvailabilityTest {
     }
 
     @Test
-    void when_anAnswerEndsALongSilence_then_itIsAResumption() {
-        write(0, 600, Outcome.OK);
-        write(0, 700, Outcome.OK);
-        write(0, 900, Outcome.FAIL);
-        write(0, 1200, Outcome.OK);
-        write(0, 1699, Outcome.OK);
-        assertEquals(List.of(nanos(1200)), new Availability(operations).resumptions(Duration.ofMillis(500)));
-    }
-
-    @Test
     void when_callsEndInASecond_then_theyCountThere() {
         write(100, 200, Outcome.OK);
         write(100, 1300, Outcome.OK);

@@ -4,11 +4,12 @@ import io.trivet.torture.watch.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.LongStream;
+import java.util.stream.Collectors;
 
 /**
  * Checks when records ended, by the first message that said so: never before their time was over, and soon after it. Leases have their whole
@@ -17,10 +18,10 @@ import java.util.stream.LongStream;
 public final class ExpiryCheck {
 
     /**
-     * When no write succeeds for so long, the store may count that as a time without a leader: it does after 2.5 s without
-     * the time in the log, which is written every 1.25 s at least.
+     * When nothing changes for so long, the store may count that as a time without a leader: it does after 2.5 s without
+     * the time in the log, which is written at least once in 1.25 s.
      */
-    public static final Duration STANDSTILL = Duration.ofMillis(1_250);
+    private static final long STANDSTILL = Duration.ofMillis(1_250).toNanos();
 
     /** A second is promised, while there is a leader. One that hangs for a moment is still the leader afterwards. */
     private static final long LATE = Duration.ofSeconds(3).toNanos();
@@ -31,15 +32,16 @@ public final class ExpiryCheck {
     /** How much longer it may then stay, unless its ttl is shorter. */
     private static final long GRACE = Duration.ofSeconds(5).toNanos();
 
+    /** A standstill, or the moment before a new leader was known. */
+    private record Outage(long from, long to, boolean isElection) {}
+
     private final Map<String, Event> ends = new HashMap<>();
-    private final List<Long> leaders;
-    private final List<Long> resumptions;
+    private final List<Outage> outages;
     private final long end;
     private final List<String> violations = new ArrayList<>();
 
-    private ExpiryCheck(List<Long> leaders, List<Long> resumptions, long end) {
-        this.leaders = leaders;
-        this.resumptions = resumptions;
+    private ExpiryCheck(List<Outage> outages, long end) {
+        this.outages = outages;
         this.end = end;
     }
 
@@ -48,22 +50,35 @@ public final class ExpiryCheck {
      *
      * @param events what all watches were told
      * @param leaders when a node began to lead; times are by {@link System#nanoTime()}
-     * @param resumptions when writes succeeded again after a {@link #STANDSTILL}, also under the same leader
      * @param end until when events were awaited
      */
     public static List<String> check(
-            Collection<Lifetime> lifetimes,
-            Collection<Event> events,
-            List<Long> leaders,
-            List<Long> resumptions,
-            long end) {
-        ExpiryCheck check = new ExpiryCheck(leaders, resumptions, end);
+            Collection<Lifetime> lifetimes, Collection<Event> events, List<Long> leaders, long end) {
+        ExpiryCheck check = new ExpiryCheck(outages(events, leaders, end), end);
         events.forEach(event -> event.expired().stream()
                 .filter(key -> key.startsWith(ExpiringClient.PREFIX))
                 .forEach(key -> check.ends.merge(key, event, ExpiryCheck::first)));
         lifetimes.forEach(check::check);
         check.ends.forEach((key, event) -> check.violations.add(key + " ended, and nobody had said when: " + event));
         return check.violations;
+    }
+
+    /** In the order in which they began. A new leader first commits what is left in the log, and is known a moment later. */
+    private static List<Outage> outages(Collection<Event> events, List<Long> leaders, long end) {
+        List<Long> changes = new ArrayList<>(events.stream()
+                .collect(Collectors.toMap(Event::revision, Event::time, Math::min))
+                .values());
+        changes.sort(null);
+        changes.add(end); // a standstill may last until then
+        List<Outage> outages = new ArrayList<>();
+        for (int i = 1; i < changes.size(); i++) {
+            if (changes.get(i) - changes.get(i - 1) >= STANDSTILL) {
+                outages.add(new Outage(changes.get(i - 1), changes.get(i), false));
+            }
+        }
+        leaders.forEach(began -> outages.add(new Outage(began - AROUND, began, true)));
+        outages.sort(Comparator.comparingLong(Outage::from));
+        return outages;
     }
 
     /** How many records there were, in words. */
@@ -86,23 +101,25 @@ public final class ExpiryCheck {
             long ended = told == null ? end : told.time();
             if (told != null && ended < one.earliestEnd()) {
                 violations.add(key + " ended " + millis(one.earliestEnd() - ended) + " early: " + one + ", " + told);
-            } else if (ended > latestEnd(one, ended)) {
+            } else if (ended > latestEnd(one)) {
                 violations.add(key + " was still there " + millis(ended - one.due()) + " after its time: " + one + ", "
                         + (told == null ? "to the end" : told));
             }
         }
     }
 
-    /** A new leader first commits what the one before has left in the log, and is known as the leader a moment after that. */
-    private long latestEnd(Lifetime one, long ended) {
-        boolean isLease = !one.lease.isEmpty();
-        LongStream afterElections = leaders.stream()
-                .filter(began -> (isLease || began > one.due() - AROUND) && began < ended + AROUND)
-                .mapToLong(began -> began + AROUND + (isLease ? one.ttl.toNanos() : GRACE));
-        LongStream afterStandstills = resumptions.stream()
-                .filter(resumed -> resumed > one.due() - AROUND && resumed < ended + AROUND)
-                .mapToLong(resumed -> resumed + Math.min(GRACE, one.ttl.toNanos()));
-        return LongStream.concat(afterElections, afterStandstills).reduce(one.due(), Math::max) + LATE;
+    /** An outage excuses nothing that should have ended before it began. */
+    private long latestEnd(Lifetime one) {
+        long ttl = one.ttl.toNanos();
+        long latest = one.due() + LATE;
+        for (Outage outage : outages) {
+            boolean renews = outage.isElection() && !one.lease.isEmpty();
+            if (outage.from() <= latest && (renews || outage.to() > one.due() - AROUND)) {
+                long stays = outage.isElection() ? AROUND + (renews ? ttl : GRACE) : Math.min(GRACE, ttl);
+                latest = Math.max(latest, outage.to() + stays + LATE);
+            }
+        }
+        return latest;
     }
 
     private static String millis(long nanos) {

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.torture.watch.Event;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,13 +28,13 @@ class ExpiryCheckTest {
                 "expiring/a, 990, -5000, expiring/a ended 10 ms early",
                 "expiring/a, 4500, -5000, expiring/a was still there 3490 ms after its time",
                 "expiring/a, 7000, 1500, -",
-                "expiring/a, 7000, 7050, -",
+                "expiring/a, 7000, 7050, expiring/a was still there",
                 "expiring/a, 11500, 1500, expiring/a was still there",
                 "expiring/a, 4500, -1000, expiring/a was still there",
                 "expiring/b, 1200, -5000, 'expiring/b ended, and nobody had said when'",
             })
     void when_aRecordEnds_then_itIsOnTimeOrFound(String key, long ended, long leader, String violation) {
-        requireFound(violation, "", key, ended, leader, List.of());
+        requireFound(violation, "", key, ended, leader, 0, 0);
     }
 
     /** Each leader that begins renews them, also long before they are due. */
@@ -46,36 +48,63 @@ class ExpiryCheckTest {
                 "990, -5000, expiring/a ended 10 ms early",
             })
     void when_aLeaseEnds_then_aLeaderMayHaveRenewedIt(long ended, long leader, String violation) {
-        requireFound(violation, "7", "expiring/a", ended, leader, List.of());
+        requireFound(violation, "7", "expiring/a", ended, leader, 0, 0);
     }
 
-    /** The store takes that for a time without a leader, although the term is the same. */
+    /** The store takes a standstill for a time without a leader, also if the term stays the same. */
     @ParameterizedTest
     @CsvSource(
             nullValues = "-",
             value = {
-                "'', 6900, 3000, -",
-                "7, 6900, 3000, -",
-                "'', 7100, 3000, expiring/a was still there 6090 ms after its time",
-                "'', 4500, -1000, expiring/a was still there",
-                "'', 4500, 9000, expiring/a was still there",
+                "'', 6900, -9000, 500, 3000, -",
+                "7, 6900, -9000, 500, 3000, -",
+                "'', 7100, -9000, 500, 3000, expiring/a was still there 6090 ms after its time",
+                "'', 4500, -9000, -3000, -1000, expiring/a was still there",
+                "'', 9000, -9000, 5000, 8000, expiring/a was still there",
+                "'', 15000, 7050, 500, 7000, -",
             })
-    void when_theLeaderCouldNotWriteForAWhile_then_aRecordMayStayForItsTtl(
-            String lease, long ended, long resumed, String violation) {
-        requireFound(violation, lease, "expiring/a", ended, -9000, List.of(nanos(resumed)));
+    void when_nothingChangedForAWhile_then_whatWasDueThenMayStay(
+            String lease, long ended, long leader, long from, long to, String violation) {
+        requireFound(violation, lease, "expiring/a", ended, leader, from, to);
     }
 
-    private static void requireFound(
-            String violation, String lease, String key, long ended, long leader, List<Long> resumptions) {
+    /** Each run ends with a change of the leader. */
+    @Test
+    void when_aRecordNeverEnds_then_aLateElectionDoesNotExcuseIt() {
+        List<String> violations = ExpiryCheck.check(
+                List.of(lifetime("")), otherChanges(60_000, 0, 0), List.of(nanos(58_000)), nanos(60_000));
+        assertEquals(
+                List.of(
+                        "expiring/a was still there 58990 ms after its time: expiring/a with a ttl of 1000 ms, to the end"),
+                violations);
+    }
+
+    private static Lifetime lifetime(String lease) {
         Lifetime one = new Lifetime(Duration.ofSeconds(1), 0);
         one.lease = lease;
         one.keys.add("expiring/a");
         one.renewed(0, nanos(10));
-        List<Event> events = List.of(
-                new Event("node1", 8, nanos(ended + 20), Map.of(key, Optional.empty()), Set.of(key)),
-                new Event("node2", 8, nanos(ended), Map.of(key, Optional.empty()), Set.of(key)));
+        return one;
+    }
+
+    /** Ten a second, except in a standstill. */
+    private static List<Event> otherChanges(long end, long from, long to) {
+        List<Event> events = new ArrayList<>();
+        for (long time = -5_000; time < end; time += 100) {
+            if (time <= from || time >= to) {
+                events.add(new Event("node1", 10_000 + time, nanos(time), Map.of(), Set.of()));
+            }
+        }
+        return events;
+    }
+
+    private static void requireFound(
+            String violation, String lease, String key, long ended, long leader, long from, long to) {
+        List<Event> events = otherChanges(ended, from, to);
+        events.add(new Event("node1", 8, nanos(ended + 20), Map.of(key, Optional.empty()), Set.of(key)));
+        events.add(new Event("node2", 8, nanos(ended), Map.of(key, Optional.empty()), Set.of(key)));
         List<String> violations =
-                ExpiryCheck.check(List.of(one), events, List.of(nanos(leader)), resumptions, nanos(2000));
+                ExpiryCheck.check(List.of(lifetime(lease)), events, List.of(nanos(leader)), nanos(2000));
         assertEquals(violation == null ? 0 : 1, violations.size(), violations::toString);
         violations.forEach(found -> assertEquals(violation, found.substring(0, violation.length())));
     }
