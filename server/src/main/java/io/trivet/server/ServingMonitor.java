@@ -28,7 +28,7 @@ final class ServingMonitor implements AutoCloseable {
     private boolean isServing;
     private long checkedAt;
 
-    /** @param serves receives each change, from false at the start */
+    /** @param serves receives each change; false is assumed at first */
     ServingMonitor(Scheduler scheduler, NodeConfig.Raft timing, ClusterContact cluster, Consumer<Boolean> serves) {
         this.scheduler = scheduler;
         this.cluster = cluster;

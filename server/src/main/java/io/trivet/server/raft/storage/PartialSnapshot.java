@@ -151,8 +151,8 @@ final class PartialSnapshot {
     }
 
     /**
-     * Moves a snapshot that has arrived as a whole into a folder, which is made and synced. JRaft deletes the snapshot before
-     * as soon as it has this one, and syncs only the folder above.
+     * Moves a snapshot that has arrived as a whole into a folder, which is made and synced. JRaft deletes the previous snapshot
+     * as soon as it has this one, and does not sync this subfolder.
      */
     void moveTo(Path checkpoint, CheckpointManifest manifest) throws IOException {
         Disk.makeFolders(checkpoint);
