@@ -78,14 +78,20 @@ class EtcdctlRestartIT {
                 Links.Loss loss = cluster.links().orElseThrow().isolate(node);
                 Poll.until("clients are sent away", Clusters.PATIENCE, () -> !servesGrpc(node));
                 cluster.awaitLeader(Clusters.PATIENCE, leader -> leader != node);
+                cluster.others(node).forEach(EtcdctlRestartIT::awaitGrpc);
                 for (int i = 0; i < 10; i++) {
                     put(ClientAccess.to(cluster).endpoints());
                 }
                 loss.heal();
+                awaitGrpc(node); // until then it refuses a client that has no other node
                 put(node.http().toString());
                 cluster.awaitReady(Clusters.PATIENCE);
             }
         }
+    }
+
+    private static void awaitGrpc(NodeProcess node) {
+        Poll.until(node + " serves gRPC", Clusters.PATIENCE, () -> servesGrpc(node));
     }
 
     /** What the node has said last: it may have been without a leader before. */
