@@ -51,7 +51,8 @@ final class DiskMonitor {
                     "this node's disk has synced nothing for {} ms, while others did: another is to lead",
                     TimeUnit.NANOSECONDS.toMillis(nanos));
             Deadline deadline = Deadline.after(patience.multipliedBy(2), scheduler);
-            cluster.handOverLeadership(deadline).whenComplete((done, failure) -> {
+            // The entries in flight wait for this disk.
+            cluster.handOverLeadership(Duration.ZERO, deadline).whenComplete((done, failure) -> {
                 if (failure != null) {
                     LOG.warn(
                             "nobody took over the leadership: {}",

@@ -306,7 +306,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
     public void handOver() {
         Duration timeout = resources.config.raft().transferTimeout();
         try {
-            cluster.handOverLeadership(Deadline.after(timeout, resources.scheduler))
+            cluster.handOverLeadership(timeout.dividedBy(3), Deadline.after(timeout, resources.scheduler))
                     .get(timeout.toMillis() + 500, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

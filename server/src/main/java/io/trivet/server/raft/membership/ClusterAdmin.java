@@ -57,10 +57,16 @@ public final class ClusterAdmin {
     /** @param thread for calls that JRaft may block */
     public static ClusterAdmin open(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
         VoterReconciler voters = new VoterReconciler(
-                context.scheduler(), context.jraft(), context.probe(), context.leadership(), proposer, thread);
+                context.scheduler(),
+                context.jraft(),
+                context.probe(),
+                context.leadership(),
+                context.drain(),
+                proposer,
+                thread);
         MemberChanges changes = new MemberChanges(
                 context.members(), level, context.leadership(), voters, context.probe(), proposer, thread);
-        LeadershipTransfer transfer = new LeadershipTransfer(context.jraft(), context.raftState(), thread);
+        LeadershipTransfer transfer = new LeadershipTransfer(context, thread);
         return new ClusterAdmin(context, voters, changes, transfer, level);
     }
 
@@ -144,19 +150,26 @@ public final class ClusterAdmin {
         return member == null
                 ? CompletableFuture.failedFuture(
                         FailureException.unavailable(Cause.TRANSFER_FAILED, "no member has the id " + to))
-                : transfer.start(PeerIds.of(member.raft()), deadline);
+                : transfer.start(PeerIds.of(member.raft()), half(deadline), deadline);
     }
 
-    /** Transfers the leadership to another voter, if this node leads and there are other members. */
-    public CompletableFuture<Void> handOverLeadership(Deadline deadline) {
+    /**
+     * Transfers the leadership to another voter, if this node leads and there are other members.
+     *
+     * @param patience how long the entries in flight may take before the transfer begins
+     */
+    public CompletableFuture<Void> handOverLeadership(Duration patience, Deadline deadline) {
         if (!isLeader() || members.list().size() < 2) {
             return CompletableFuture.completedFuture(null);
         }
-        Duration half = Duration.ofMillis(deadline.remainingMillis() / 2); // a member may be down
-        return Deadline.after(half, context.scheduler())
+        return Deadline.after(half(deadline), context.scheduler()) // a member may be down
                 .bound(context.ask(), () -> FailureException.unknown("a member does not answer"))
                 .handle((status, late) -> late == null ? successor(status) : PeerId.ANY_PEER)
-                .thenCompose(to -> transfer.start(to, deadline));
+                .thenCompose(to -> transfer.start(to, patience, deadline));
+    }
+
+    private static Duration half(Deadline deadline) {
+        return Duration.ofMillis(deadline.remainingMillis() / 2);
     }
 
     /**

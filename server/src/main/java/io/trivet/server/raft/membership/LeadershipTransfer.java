@@ -12,6 +12,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,12 +29,14 @@ final class LeadershipTransfer {
 
     private final Node node;
     private final CachedRaftState raftState;
+    private final LeaderDrain drain;
     private final TimerThread thread;
 
     /** @param thread one that JRaft may block */
-    LeadershipTransfer(Node node, CachedRaftState raftState, TimerThread thread) {
-        this.node = node;
-        this.raftState = raftState;
+    LeadershipTransfer(RaftContext context, TimerThread thread) {
+        this.node = context.jraft();
+        this.raftState = context.raftState();
+        this.drain = context.drain();
         this.thread = thread;
     }
 
@@ -41,28 +44,33 @@ final class LeadershipTransfer {
      * Starts a transfer.
      *
      * @param to the member to take over, or {@link PeerId#ANY_PEER} for the one with the longest log
+     * @param patience how long the entries in flight may take before the transfer begins
      * @return completes when another member leads; fails with {@link Failure.Unavailable} when the transfer did not
      *     begin or was given up, and {@link Failure.Unknown} at the deadline
      */
-    CompletableFuture<Void> start(PeerId to, Deadline deadline) {
+    CompletableFuture<Void> start(PeerId to, Duration patience, Deadline deadline) {
         if (to.equals(node.getNodeId().getPeerId())) {
             return CompletableFuture.completedFuture(null);
         }
+        // The thread may be blocked beyond the deadline, before the transfer has begun.
+        return deadline.bound(drain.stepDown(patience, thread, () -> begin(to, deadline)), LeadershipTransfer::late);
+    }
+
+    private CompletableFuture<Void> begin(PeerId to, Deadline deadline) {
+        Status status = node.transferLeadershipTo(to);
+        if (!status.isOk()) {
+            throw FailureException.unavailable(
+                    Cause.TRANSFER_FAILED, "the transfer did not begin: " + status.getErrorMsg());
+        }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        thread.execute(() -> begin(to, done));
         int[] alone = {0};
         ScheduledFuture<?> polling = thread.executor()
                 .scheduleWithFixedDelay(() -> poll(done, alone), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        return deadline.bound(done, () -> FailureException.unknown("the deadline passed before another member led"))
-                .whenComplete((result, failure) -> polling.cancel(false));
+        return deadline.bound(done, LeadershipTransfer::late).whenComplete((result, failure) -> polling.cancel(false));
     }
 
-    private void begin(PeerId to, CompletableFuture<Void> done) {
-        Status status = node.transferLeadershipTo(to);
-        if (!status.isOk()) {
-            done.completeExceptionally(FailureException.unavailable(
-                    Cause.TRANSFER_FAILED, "the transfer did not begin: " + status.getErrorMsg()));
-        }
+    private static FailureException late() {
+        return FailureException.unknown("the deadline passed before another member led");
     }
 
     /** Whether there are connections to a majority, without which no member can take over. */

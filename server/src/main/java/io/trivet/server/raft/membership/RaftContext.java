@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * @param jraft this node's part in the Raft group
  * @param transport sends requests to the members
  * @param status this node's, as it reports it to the others
+ * @param drain lets this node finish its entries before it steps down
  * @param space whether every member has space for more data
  */
 public record RaftContext(
@@ -29,6 +30,7 @@ public record RaftContext(
         CachedRaftState raftState,
         OwnStatus status,
         ClusterProbe probe,
+        LeaderDrain drain,
         ClusterSpace space) {
     /**
      * @param jraft runs already
@@ -52,7 +54,9 @@ public record RaftContext(
         OwnStatus status = new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, storage);
         ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status);
         ClusterSpace space = new ClusterSpace(self, status, leadership);
-        return new RaftContext(scheduler, self, jraft, transport, members, leadership, raftState, status, probe, space);
+        LeaderDrain drain = new LeaderDrain(scheduler);
+        return new RaftContext(
+                scheduler, self, jraft, transport, members, leadership, raftState, status, probe, drain, space);
     }
 
     /** Asks every member for its status; see {@link ClusterProbe#ask}. */

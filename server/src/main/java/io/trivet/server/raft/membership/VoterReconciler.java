@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class VoterReconciler implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
     private static final Duration PROPOSAL = Duration.ofSeconds(5);
+    private static final Duration DRAIN = Duration.ofSeconds(2);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
 
     /** How many entries a new voter may lack: at most this many, and this part of the log. */
@@ -49,6 +50,7 @@ public final class VoterReconciler implements Runnable {
     private final Node node;
     private final MemberSource source;
     private final Leadership leadership;
+    private final LeaderDrain drain;
     private final Proposer proposer;
     private final Executor thread;
 
@@ -65,12 +67,14 @@ public final class VoterReconciler implements Runnable {
             Node node,
             MemberSource source,
             Leadership leadership,
+            LeaderDrain drain,
             Proposer proposer,
             Executor thread) {
         this.scheduler = scheduler;
         this.node = node;
         this.source = source;
         this.leadership = leadership;
+        this.drain = drain;
         this.proposer = proposer;
         this.thread = thread;
         this.retryAt = scheduler.nanoTime();
@@ -309,8 +313,15 @@ public final class VoterReconciler implements Runnable {
         return change.future;
     }
 
+    /** A leader steps down as soon as its own vote is taken. */
     private CompletableFuture<Void> removeVoter(PeerId peer) {
         stableVoters = null;
+        return peer.equals(node.getNodeId().getPeerId())
+                ? drain.stepDown(DRAIN, thread, () -> takeVote(peer))
+                : takeVote(peer);
+    }
+
+    private CompletableFuture<Void> takeVote(PeerId peer) {
         ChangeClosure change = new ChangeClosure("taking the vote of " + peer);
         node.removePeer(peer, change);
         return change.future;

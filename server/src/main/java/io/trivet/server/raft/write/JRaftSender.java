@@ -8,6 +8,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.PeerRequest;
@@ -33,6 +34,7 @@ public final class JRaftSender implements WriteSender {
     private final PeerTransport transport;
     private final Store store;
     private final ClusterClock clock;
+    private final LeaderDrain drain;
     private final SpaceGate space;
     private final QueueMetrics metrics;
 
@@ -44,6 +46,7 @@ public final class JRaftSender implements WriteSender {
         this.transport = context.transport();
         this.store = store;
         this.clock = clock;
+        this.drain = context.drain();
         this.space = new SpaceGate(context.space(), store);
         this.metrics = metrics;
     }
@@ -61,7 +64,7 @@ public final class JRaftSender implements WriteSender {
     @Override
     public CompletableFuture<List<Outcome>> append(List<Write> writes) {
         return clock.isLeading()
-                ? space.append(writes, this::appendEntry)
+                ? drain.append(() -> space.append(writes, this::appendEntry))
                 : CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
     }
 

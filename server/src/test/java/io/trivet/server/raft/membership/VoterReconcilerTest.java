@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -37,6 +38,7 @@ class VoterReconcilerTest implements MemberSource {
 
     private final ManualScheduler clock = new ManualScheduler();
     private final Leadership leadership = new Leadership(clock, "n1", peer -> null);
+    private final LeaderDrain drain = new LeaderDrain(clock);
     private final List<String> steps = new ArrayList<>();
     private final List<Closure> ends = new ArrayList<>();
     private final List<Command> proposed = new ArrayList<>();
@@ -57,6 +59,8 @@ class VoterReconcilerTest implements MemberSource {
                             throw new IllegalStateException("Not leader");
                         }
                         return voting;
+                    case "getNodeId":
+                        return new NodeId("test", PEER1);
                     case "listLearners":
                         return observing;
                     case "getLastLogIndex":
@@ -77,6 +81,7 @@ class VoterReconcilerTest implements MemberSource {
             jraft,
             this,
             leadership,
+            drain,
             (command, deadline) -> {
                 proposed.add(command);
                 return new CompletableFuture<>();
@@ -229,6 +234,23 @@ class VoterReconcilerTest implements MemberSource {
         assertFalse(removed.isDone());
         end(Status.OK());
         removed.join();
+    }
+
+    @Test
+    void when_theLeaderIsRemoved_then_itsEntriesEndFirst_butNotWhenAnotherMemberIs() {
+        CompletableFuture<Void> entry = new CompletableFuture<>();
+        drain.append(() -> entry);
+        voting = List.of(PEER1, PEER2, PEER3);
+        desired = membership("n1", "n2");
+        reconciler.run();
+        end(Status.OK());
+
+        voting = List.of(PEER1, PEER2);
+        desired = membership("n2");
+        reconciler.run();
+        assertEquals(List.of("removePeer 127.0.0.1:3"), steps);
+        entry.complete(null);
+        assertEquals(List.of("removePeer 127.0.0.1:3", "removePeer 127.0.0.1:1"), steps);
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.trivet.server.raft.read;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.MemberSource;
 import io.trivet.server.raft.membership.Members;
@@ -31,13 +33,18 @@ final class PlayedLeader implements MemberSource {
     private final Node jraft = (Node) Proxy.newProxyInstance(
             Node.class.getClassLoader(),
             new Class<?>[] {Node.class},
-            (proxy, method, arguments) -> method.getName().equals("listPeers") ? voting : List.of());
+            (proxy, method, arguments) -> switch (method.getName()) {
+                case "listPeers" -> voting;
+                case "getNodeId" -> new NodeId("test", peers(1).get(0));
+                default -> List.of();
+            });
 
     final VoterReconciler reconciler = new VoterReconciler(
             SystemScheduler.INSTANCE,
             jraft,
             this,
             leadership,
+            new LeaderDrain(SystemScheduler.INSTANCE),
             (command, deadline) -> CompletableFuture.failedFuture(new AssertionError(command)),
             Runnable::run);
 

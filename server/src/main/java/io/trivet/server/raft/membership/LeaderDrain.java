@@ -1,0 +1,89 @@
+package io.trivet.server.raft.membership;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.FailureException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Has a leader finish its entries before it steps down on purpose. JRaft gives up on every entry that is not applied by then, and
+ * the clients would be told that the outcome is unknown. New entries are refused meanwhile, so their writes wait for the next
+ * leader. Thread-safe; nothing blocks, and no future completes while the lock is held.
+ */
+public final class LeaderDrain {
+    private final Scheduler scheduler;
+
+    /** The steps down that wait for the entries in flight. */
+    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+
+    private int entriesInFlight;
+    private int stepsDown;
+
+    public LeaderDrain(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    /**
+     * Appends an entry, unless this node is about to step down.
+     *
+     * @param entry appends it; its future completes when JRaft has applied it or given up on it
+     */
+    public <T> CompletableFuture<T> append(Supplier<CompletableFuture<T>> entry) {
+        synchronized (this) {
+            if (stepsDown > 0) {
+                return CompletableFuture.failedFuture(FailureException.noLeader("the leader is changing"));
+            }
+            entriesInFlight++;
+        }
+        try {
+            return entry.get().whenComplete((outcome, failure) -> entryEnded());
+        } catch (RuntimeException | Error e) {
+            entryEnded();
+            throw e;
+        }
+    }
+
+    private void entryEnded() {
+        List<CompletableFuture<Void>> drained;
+        synchronized (this) {
+            if (--entriesInFlight > 0 || waiting.isEmpty()) {
+                return;
+            }
+            drained = List.copyOf(waiting);
+            waiting.clear();
+        }
+        drained.forEach(future -> future.complete(null));
+    }
+
+    /**
+     * Steps down once no entry is in flight. Entries are refused from now until the step has ended, however it ends.
+     *
+     * @param patience after which the step begins all the same, as an entry may hang
+     * @param thread runs the step
+     */
+    CompletableFuture<Void> stepDown(Duration patience, Executor thread, Supplier<CompletableFuture<Void>> step) {
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        synchronized (this) {
+            stepsDown++;
+            if (entriesInFlight > 0) {
+                waiting.add(drained);
+            } else {
+                drained = CompletableFuture.completedFuture(null);
+            }
+        }
+        return Deadline.after(patience, scheduler)
+                .bound(drained, () -> FailureException.late("entries are still in flight"))
+                .exceptionally(late -> null)
+                .thenComposeAsync(ready -> step.get(), thread)
+                .whenComplete((done, failure) -> stepEnded());
+    }
+
+    private synchronized void stepEnded() {
+        stepsDown--;
+    }
+}
