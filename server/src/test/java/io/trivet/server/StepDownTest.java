@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
@@ -48,7 +49,11 @@ class StepDownTest {
     private void change(TestCluster cluster, String method, String path, String body) throws Exception {
         answered.drainPermits();
         assertTrue(answered.tryAcquire(WRITERS, 1, TimeUnit.MINUTES), "writes are answered");
-        Eventually.holds(() -> cluster.ask(0, method, path, body).status() == 200);
+        Eventually.holds(() -> {
+            Answer answer = cluster.ask(0, method, path, body);
+            assertNotEquals(500, answer.status(), answer::text);
+            return answer.status() == 200;
+        });
     }
 
     /** Returns the answers to the writes that have failed. */

@@ -51,7 +51,7 @@ final class DiskMonitor {
                     "this node's disk has synced nothing for {} ms, while others did: another is to lead",
                     TimeUnit.NANOSECONDS.toMillis(nanos));
             Deadline deadline = Deadline.after(patience.multipliedBy(2), scheduler);
-            // The entries in flight wait for this disk.
+            // The entries in flight get no time to end, as they wait for this disk.
             cluster.handOverLeadership(Duration.ZERO, deadline).whenComplete((done, failure) -> {
                 if (failure != null) {
                     LOG.warn(

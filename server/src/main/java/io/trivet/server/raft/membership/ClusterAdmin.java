@@ -66,7 +66,8 @@ public final class ClusterAdmin {
                 thread);
         MemberChanges changes = new MemberChanges(
                 context.members(), level, context.leadership(), voters, context.probe(), proposer, thread);
-        LeadershipTransfer transfer = new LeadershipTransfer(context, thread);
+        LeadershipTransfer transfer =
+                new LeadershipTransfer(context.jraft(), context.raftState(), context.drain(), thread);
         return new ClusterAdmin(context, voters, changes, transfer, level);
     }
 

@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 public final class LeaderDrain {
     private final Scheduler scheduler;
 
-    /** The steps down that wait for the entries in flight. */
+    /** Completed when no entry is in flight any more. */
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
     private int entriesInFlight;
-    private int stepsDown;
+    private int pendingStepDowns;
 
     public LeaderDrain(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -35,7 +35,7 @@ public final class LeaderDrain {
      */
     public <T> CompletableFuture<T> append(Supplier<CompletableFuture<T>> entry) {
         synchronized (this) {
-            if (stepsDown > 0) {
+            if (pendingStepDowns > 0) {
                 return CompletableFuture.failedFuture(FailureException.noLeader("the leader is changing"));
             }
             entriesInFlight++;
@@ -64,18 +64,10 @@ public final class LeaderDrain {
      * Steps down once no entry is in flight. Entries are refused from now until the step has ended, however it ends.
      *
      * @param patience after which the step begins all the same, as an entry may hang
-     * @param thread runs the step
+     * @param thread runs the step. It has to call this too, so that no write is refused while it does other work
      */
     CompletableFuture<Void> stepDown(Duration patience, Executor thread, Supplier<CompletableFuture<Void>> step) {
-        CompletableFuture<Void> drained = new CompletableFuture<>();
-        synchronized (this) {
-            stepsDown++;
-            if (entriesInFlight > 0) {
-                waiting.add(drained);
-            } else {
-                drained = CompletableFuture.completedFuture(null);
-            }
-        }
+        CompletableFuture<Void> drained = refuseEntries();
         return Deadline.after(patience, scheduler)
                 .bound(drained, () -> FailureException.late("entries are still in flight"))
                 .exceptionally(late -> null)
@@ -83,7 +75,18 @@ public final class LeaderDrain {
                 .whenComplete((done, failure) -> stepEnded());
     }
 
+    /** The future completes when the entries in flight have ended. */
+    private synchronized CompletableFuture<Void> refuseEntries() {
+        pendingStepDowns++;
+        if (entriesInFlight == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        waiting.add(drained);
+        return drained;
+    }
+
     private synchronized void stepEnded() {
-        stepsDown--;
+        pendingStepDowns--;
     }
 }

@@ -33,10 +33,10 @@ final class LeadershipTransfer {
     private final TimerThread thread;
 
     /** @param thread one that JRaft may block */
-    LeadershipTransfer(RaftContext context, TimerThread thread) {
-        this.node = context.jraft();
-        this.raftState = context.raftState();
-        this.drain = context.drain();
+    LeadershipTransfer(Node node, CachedRaftState raftState, LeaderDrain drain, TimerThread thread) {
+        this.node = node;
+        this.raftState = raftState;
+        this.drain = drain;
         this.thread = thread;
     }
 
@@ -52,8 +52,9 @@ final class LeadershipTransfer {
         if (to.equals(node.getNodeId().getPeerId())) {
             return CompletableFuture.completedFuture(null);
         }
-        // The thread may be blocked beyond the deadline, before the transfer has begun.
-        return deadline.bound(drain.stepDown(patience, thread, () -> begin(to, deadline)), LeadershipTransfer::late);
+        CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null)
+                .thenComposeAsync(onThread -> drain.stepDown(patience, thread, () -> begin(to, deadline)), thread);
+        return deadline.bound(transfer, LeadershipTransfer::late); // the thread may be blocked for longer
     }
 
     private CompletableFuture<Void> begin(PeerId to, Deadline deadline) {

@@ -4,8 +4,10 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.Role;
@@ -258,7 +260,7 @@ public final class VoterReconciler implements Runnable {
         if (failure != null) {
             retryAt = scheduler.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
         }
-        warnOnce(failure == null ? "" : String.valueOf(failure.getMessage()));
+        warnOnce(failure == null ? "" : String.valueOf(Threads.unwrap(failure).getMessage()));
     }
 
     /** Logs one line for each new problem. */
@@ -323,7 +325,11 @@ public final class VoterReconciler implements Runnable {
 
     private CompletableFuture<Void> takeVote(PeerId peer) {
         ChangeClosure change = new ChangeClosure("taking the vote of " + peer);
-        node.removePeer(peer, change);
+        try {
+            node.removePeer(peer, change);
+        } catch (IllegalArgumentException e) { // another leader has taken it meanwhile
+            change.run(new Status(RaftError.EINVAL, "%s", e.getMessage()));
+        }
         return change.future;
     }
 
