@@ -13,6 +13,7 @@ import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.ExpiryCheck;
 import io.trivet.torture.fault.FaultChoice;
+import io.trivet.torture.fault.FaultEvent;
 import io.trivet.torture.fault.FaultPlan;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.history.History;
@@ -172,7 +173,7 @@ final class TortureRun {
                     new Replicas(cluster, options.report()).compareAndKill());
             problems.addAll(faults.problems());
             problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
-            check(load, watchers, leaders.leaderSpans(), end);
+            check(load, watchers, leaders.leaderSpans(), faults.events(), end);
             return new TortureResult(
                     options,
                     start,
@@ -284,7 +285,8 @@ final class TortureRun {
         }
     }
 
-    private void check(Load load, List<Watcher> watchers, List<LeaderSpan> leaders, long end) throws IOException {
+    private void check(Load load, List<Watcher> watchers, List<LeaderSpan> leaders, List<FaultEvent> faults, long end)
+            throws IOException {
         List<Call> multiKeyCalls = load.multiKeyCalls();
         Path file = options.report().resolve("history.jsonl");
         HistoryFile.write(file, history.operations());
@@ -306,7 +308,8 @@ final class TortureRun {
                 .map(new RevisionTimes(history.operations())::backdate)
                 .toList();
         List<Long> begun = leaders.stream().map(LeaderSpan::start).toList();
-        checks.put("what ends by itself ends on time", ExpiryCheck.check(load.expiring(), events, begun, end));
+        List<FaultEvent> starved = faults.stream().filter(FaultEvent::starved).toList();
+        checks.put("what ends by itself ends on time", ExpiryCheck.check(load.expiring(), events, begun, starved, end));
         notes.add(LockCheck.summary(load.locking()));
         checks.put("a lock has one holder, and no other writes under it", LockCheck.check(load.locking(), events));
         checks.put("every answer is within the contract", history.complaints());

@@ -146,6 +146,6 @@ public final class Leases implements Scenario {
     }
 
     private List<String> expiryCheck(Run run) {
-        return ExpiryCheck.check(lifetimes, run.events(), run.cluster().successions(), run.now());
+        return ExpiryCheck.check(lifetimes, run.events(), run.cluster().successions(), List.of(), run.now());
     }
 }

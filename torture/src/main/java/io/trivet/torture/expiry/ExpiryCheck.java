@@ -1,5 +1,6 @@
 package io.trivet.torture.expiry;
 
+import io.trivet.torture.fault.FaultEvent;
 import io.trivet.torture.watch.Event;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,8 +33,17 @@ public final class ExpiryCheck {
     /** How much longer it may then stay, unless its ttl is shorter. */
     private static final long GRACE = Duration.ofSeconds(5).toNanos();
 
-    /** A standstill, or the moment before a new leader was known. */
-    private record Outage(long from, long to, boolean isElection) {}
+    /** A time in which records need not end. */
+    private record Outage(long from, long to, Kind kind) {}
+
+    private enum Kind {
+        /** Nothing changed. */
+        STANDSTILL,
+        /** The moment before a new leader was known. */
+        ELECTION,
+        /** Nodes had hardly any processor time. Each entry may then take seconds, and a record needs two to end. */
+        STARVATION
+    }
 
     private final Map<String, Event> ends = new HashMap<>();
     private final List<Outage> outages;
@@ -50,11 +60,16 @@ public final class ExpiryCheck {
      *
      * @param events what all watches were told
      * @param leaders when a node began to lead; times are by {@link System#nanoTime()}
+     * @param starved the faults that took processor time from nodes
      * @param end until when events were awaited
      */
     public static List<String> check(
-            Collection<Lifetime> lifetimes, Collection<Event> events, List<Long> leaders, long end) {
-        ExpiryCheck check = new ExpiryCheck(outages(events, leaders, end), end);
+            Collection<Lifetime> lifetimes,
+            Collection<Event> events,
+            List<Long> leaders,
+            List<FaultEvent> starved,
+            long end) {
+        ExpiryCheck check = new ExpiryCheck(outages(events, leaders, starved, end), end);
         events.forEach(event -> event.expired().stream()
                 .filter(key -> key.startsWith(ExpiringClient.PREFIX))
                 .forEach(key -> check.ends.merge(key, event, ExpiryCheck::first)));
@@ -64,7 +79,8 @@ public final class ExpiryCheck {
     }
 
     /** In the order in which they began. A new leader first commits what is left in the log, and is known a moment later. */
-    private static List<Outage> outages(Collection<Event> events, List<Long> leaders, long end) {
+    private static List<Outage> outages(
+            Collection<Event> events, List<Long> leaders, List<FaultEvent> starved, long end) {
         List<Long> changes = new ArrayList<>(events.stream()
                 .collect(Collectors.toMap(Event::revision, Event::time, Math::min))
                 .values());
@@ -73,10 +89,11 @@ public final class ExpiryCheck {
         List<Outage> outages = new ArrayList<>();
         for (int i = 1; i < changes.size(); i++) {
             if (changes.get(i) - changes.get(i - 1) >= STANDSTILL) {
-                outages.add(new Outage(changes.get(i - 1), changes.get(i), false));
+                outages.add(new Outage(changes.get(i - 1), changes.get(i), Kind.STANDSTILL));
             }
         }
-        leaders.forEach(began -> outages.add(new Outage(began - AROUND, began, true)));
+        leaders.forEach(began -> outages.add(new Outage(began - AROUND, began, Kind.ELECTION)));
+        starved.forEach(fault -> outages.add(new Outage(fault.start(), fault.end(), Kind.STARVATION)));
         outages.sort(Comparator.comparingLong(Outage::from));
         return outages;
     }
@@ -113,9 +130,13 @@ public final class ExpiryCheck {
         long ttl = one.ttl.toNanos();
         long latest = one.due() + LATE;
         for (Outage outage : outages) {
-            boolean renews = outage.isElection() && !one.lease.isEmpty();
+            boolean renews = outage.kind() == Kind.ELECTION && !one.lease.isEmpty();
             if (outage.from() <= latest && (renews || outage.to() > one.due() - AROUND)) {
-                long stays = outage.isElection() ? AROUND + (renews ? ttl : GRACE) : Math.min(GRACE, ttl);
+                long stays = switch (outage.kind()) {
+                    case STANDSTILL -> Math.min(GRACE, ttl);
+                    case ELECTION -> AROUND + (renews ? ttl : GRACE);
+                    case STARVATION -> 0;
+                };
                 latest = Math.max(latest, outage.to() + stays + LATE);
             }
         }

@@ -11,6 +11,11 @@ package io.trivet.torture.fault;
  */
 public record FaultEvent(String kind, String target, long start, long end, String note) {
 
+    /** Whether nodes had hardly any processor time. */
+    public boolean starved() {
+        return kind.equals(Starvation.NAME) && !skipped();
+    }
+
     /** Whether there was nothing to break. */
     public boolean skipped() {
         return note.startsWith("skipped:");

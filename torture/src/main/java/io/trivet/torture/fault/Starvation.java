@@ -8,12 +8,14 @@ import java.util.Optional;
 /** Leaves one node, or all, hardly any processor time, as on a machine that has much else to do. */
 final class Starvation implements Fault {
 
+    static final String NAME = "starve";
+
     private static final int LEAST_PERCENT = 5;
     private static final int MOST_PERCENT = 25;
 
     @Override
     public String name() {
-        return "starve";
+        return NAME;
     }
 
     @Override

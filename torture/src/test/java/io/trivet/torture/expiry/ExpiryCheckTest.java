@@ -2,6 +2,7 @@ package io.trivet.torture.expiry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.torture.fault.FaultEvent;
 import io.trivet.torture.watch.Event;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,11 +69,23 @@ class ExpiryCheckTest {
         requireFound(violation, lease, "expiring/a", ended, leader, from, to);
     }
 
+    @ParameterizedTest
+    @CsvSource({"7900, 500, 5000, 0", "8100, 500, 5000, 1", "7900, 4500, 7000, 1"})
+    void when_nodesStarve_then_whatWasDueThenEndsSoonAfterwards(long ended, long from, long to, int violations) {
+        List<Event> events = otherChanges(ended, 0, 0);
+        events.add(new Event("node1", 8, nanos(ended), Map.of("expiring/a", Optional.empty()), Set.of("expiring/a")));
+        FaultEvent starved = new FaultEvent("starve", "all", nanos(from), nanos(to), "5 % of a core");
+        assertEquals(
+                violations,
+                ExpiryCheck.check(List.of(lifetime("")), events, List.of(), List.of(starved), nanos(ended))
+                        .size());
+    }
+
     /** Each run ends with a change of the leader. */
     @Test
     void when_aRecordNeverEnds_then_aLateElectionDoesNotExcuseIt() {
         List<String> violations = ExpiryCheck.check(
-                List.of(lifetime("")), otherChanges(60_000, 0, 0), List.of(nanos(58_000)), nanos(60_000));
+                List.of(lifetime("")), otherChanges(60_000, 0, 0), List.of(nanos(58_000)), List.of(), nanos(60_000));
         assertEquals(
                 List.of(
                         "expiring/a was still there 58990 ms after its time: expiring/a with a ttl of 1000 ms, to the end"),
@@ -104,7 +117,7 @@ class ExpiryCheckTest {
         events.add(new Event("node1", 8, nanos(ended + 20), Map.of(key, Optional.empty()), Set.of(key)));
         events.add(new Event("node2", 8, nanos(ended), Map.of(key, Optional.empty()), Set.of(key)));
         List<String> violations =
-                ExpiryCheck.check(List.of(lifetime(lease)), events, List.of(nanos(leader)), nanos(2000));
+                ExpiryCheck.check(List.of(lifetime(lease)), events, List.of(nanos(leader)), List.of(), nanos(2000));
         assertEquals(violation == null ? 0 : 1, violations.size(), violations::toString);
         violations.forEach(found -> assertEquals(violation, found.substring(0, violation.length())));
     }
