@@ -52,6 +52,7 @@ final class Systems implements AutoCloseable {
                 LocalCluster.start(FOLDER, ClusterSpec.of(name, 3).steady());
         ends.push(cluster::close);
         cluster.awaitReady(PATIENCE);
+        cluster.awaitRaisedLevel(PATIENCE);
         return api(cluster.nodes().stream().map(NodeProcess::http).toList());
     }
 

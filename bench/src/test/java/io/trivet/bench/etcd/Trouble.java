@@ -55,8 +55,12 @@ final class Trouble implements AutoCloseable {
     Trouble(FailingCluster cluster, boolean ofLeader) {
         this.cluster = cluster;
         this.clients = new Clients(cluster.endpoints());
-        awaitServing(0);
-        Clients.call(clients.member(0), "DeleteRange", "key: \"\\000\" range_end: \"\\000\"");
+        // A new cluster of Trivet refuses this until all members have told their versions.
+        Poll.until(
+                "the store is emptied",
+                PATIENCE,
+                () -> Clients.outcome(clients.member(0), "DeleteRange", "key: \"\\000\" range_end: \"\\000\"")
+                        .equals("OK"));
         IntStream.range(0, MEMBERS).forEach(this::awaitServing);
         this.member = IntStream.range(0, MEMBERS)
                 .filter(one -> leads(one) == ofLeader)

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCluster implements AutoCloseable {
 
+    private static final int FIRST_LEVEL = 1;
     private static final int CLIENT_THREADS = 2;
 
     private final List<NodeProcess> nodes;
@@ -120,6 +121,16 @@ public final class LocalCluster implements AutoCloseable {
                 throw new IllegalStateException(e.getMessage() + "; its log ends:\n" + node.logTail(), e);
             }
         }
+    }
+
+    /** Waits until all nodes have more than the level of a new cluster. Before that, most kinds of writes may be refused. */
+    public void awaitRaisedLevel(Duration limit) {
+        Poll.until(
+                "the cluster's level is raised",
+                limit,
+                () -> nodes.stream()
+                        .allMatch(
+                                node -> node.client().cluster().stream().anyMatch(view -> view.level() > FIRST_LEVEL)));
     }
 
     /** The node that reports to be the leader, with the highest term if there are several; empty when there is none. */

@@ -74,6 +74,7 @@ class EtcdctlRestartIT {
         assumeTrue(Own.NETWORK.missing().isEmpty(), () -> Own.NETWORK.missing().orElseThrow());
         try (LocalCluster cluster =
                 Clusters.start(ClusterSpec.of("etcdctl-cut-off", 3).withOwn(Own.NETWORK))) {
+            cluster.nodes().forEach(EtcdctlRestartIT::awaitGrpc);
             for (NodeProcess node : cluster.nodes()) {
                 Links.Loss loss = cluster.links().orElseThrow().isolate(node);
                 Poll.until("clients are sent away", Clusters.PATIENCE, () -> !servesGrpc(node));

@@ -16,11 +16,12 @@ public final class Clusters {
 
     private Clusters() {}
 
-    /** A cluster that is ready. */
+    /** A cluster that is ready for every kind of request. */
     public static LocalCluster start(ClusterSpec spec) {
         LocalCluster cluster = LocalCluster.start(Path.of("target", "it"), spec);
         try {
             cluster.awaitReady(PATIENCE);
+            cluster.awaitRaisedLevel(PATIENCE);
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();

@@ -86,6 +86,7 @@ class PowerLossIT {
     @Test
     void when_aFollowerLosesPowerBeforeItHasLoadedAReceivedSnapshot_then_itStartsWithThatSnapshot() {
         ClusterSpec spec = ClusterSpec.of("power-loss-install", 3)
+                .steady()
                 .with("raft.snapshot_log_entries", "20")
                 .withPreload(new DurableData());
         try (LocalCluster cluster = Clusters.start(spec)) {

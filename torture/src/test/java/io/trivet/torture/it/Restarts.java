@@ -18,14 +18,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Steps that the restart tests share. */
 final class Restarts {
 
     private static final int IN_FLIGHT = 64;
 
-    /** More than the server's default, which an election on a busy machine may take. */
+    /** More than the server's default, which a node on a busy machine may need to catch up. */
     private static final Duration READ = Duration.ofSeconds(30);
+
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Threads::run);
 
     private Restarts() {}
 
@@ -70,7 +75,7 @@ final class Restarts {
                 history.writes().stream().map(Operation::key).distinct().toList();
         for (NodeProcess node : cluster.nodes()) {
             RecordingClient client = new RecordingClient(node, history);
-            Burst.run(keys.size(), IN_FLIGHT, i -> read(client, keys.get(i), options.within(READ)));
+            Burst.run(keys.size(), IN_FLIGHT, i -> read(client, keys.get(i), options.within(READ), System.nanoTime()));
         }
     }
 
@@ -87,13 +92,17 @@ final class Restarts {
         });
     }
 
-    private static CompletableFuture<Reply> read(RecordingClient client, String key, ReadOptions options) {
-        return client.getAsync(key, options).thenApply(reply -> {
-            if (reply.status() != 200 && reply.status() != 404) {
+    /** Asks again after a 503, until the patience is over: a read waits only for one election timeout while there is no leader. */
+    private static CompletableFuture<Reply> read(RecordingClient client, String key, ReadOptions options, long since) {
+        return client.getAsync(key, options).thenCompose(reply -> {
+            if (reply.status() == 200 || reply.status() == 404) {
+                return CompletableFuture.completedFuture(reply);
+            } else if (reply.status() != 503 || System.nanoTime() - since > Clusters.PATIENCE.toNanos()) {
                 throw new IllegalStateException(
                         "read of " + key + " through " + client.node() + " was answered " + reply);
             }
-            return reply;
+            return CompletableFuture.completedFuture(reply)
+                    .thenComposeAsync(refused -> read(client, key, options, since), AFTER_A_PAUSE);
         });
     }
 }
