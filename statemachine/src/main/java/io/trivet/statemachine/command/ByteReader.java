@@ -46,7 +46,7 @@ public final class ByteReader {
 
     public boolean bool() {
         int value = unsignedByte();
-        check(value <= 1, "a truth value of " + value);
+        check(value <= 1, "a truth value of ", value);
         return value == 1;
     }
 
@@ -54,7 +54,7 @@ public final class ByteReader {
     public int size() {
         need(Integer.BYTES);
         int value = data.getInt();
-        check(value >= 0, "a number of " + value);
+        check(value >= 0, "a number of ", value);
         return value;
     }
 
@@ -62,14 +62,14 @@ public final class ByteReader {
     public int positive() {
         need(Integer.BYTES);
         int value = data.getInt();
-        check(value > 0, "a number of " + value);
+        check(value > 0, "a number of ", value);
         return value;
     }
 
     public int count(int bytesEach) {
         need(Integer.BYTES);
         int count = data.getInt();
-        check(count >= 0 && count <= data.remaining() / bytesEach, "a length of " + count);
+        check(count >= 0 && count <= data.remaining() / bytesEach, "a length of ", count);
         return count;
     }
 
@@ -81,7 +81,7 @@ public final class ByteReader {
     /** A number that is never negative. */
     public long counter() {
         long value = number();
-        check(value >= 0, "a counter of " + value);
+        check(value >= 0, "a counter of ", value);
         return value;
     }
 
@@ -89,6 +89,13 @@ public final class ByteReader {
         byte[] bytes = new byte[count(1)];
         data.get(bytes);
         return bytes;
+    }
+
+    /** Passes what {@link #bytes} or {@link #text} would read, and returns its length. */
+    public int skipBytes() {
+        int length = count(1);
+        data.position(data.position() + length);
+        return length;
     }
 
     /** As {@link #bytes}, but not copied: they have a format of their own. */
@@ -102,7 +109,7 @@ public final class ByteReader {
     /** One of an enum's constants, by its order. */
     <T> T constant(T[] constants) {
         int ordinal = unsignedByte();
-        check(ordinal < constants.length, "a constant of number " + ordinal);
+        check(ordinal < constants.length, "a constant of number ", ordinal);
         return constants[ordinal];
     }
 
@@ -134,12 +141,21 @@ public final class ByteReader {
     }
 
     public void end() {
-        check(!data.hasRemaining(), data.remaining() + " bytes too many");
+        if (data.hasRemaining()) {
+            throw malformed(data.remaining() + " bytes too many");
+        }
     }
 
     public void check(boolean holds, String problem) {
         if (!holds) {
             throw malformed(problem);
+        }
+    }
+
+    /** For a problem that ends with a number. Makes the text only on failure, because that takes longer than reading a field. */
+    public void check(boolean holds, String problem, long number) {
+        if (!holds) {
+            throw malformed(problem + number);
         }
     }
 

@@ -98,7 +98,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
     public static Change decode(byte[] row) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(row), "change");
         int version = in.version(VERSION);
-        in.check(version == VERSION, "format version " + version);
+        in.check(version == VERSION, "format version ", version);
         Kind kind = kind(in);
         byte[] key = in.key();
         byte[] previous = in.bytes();
