@@ -8,6 +8,7 @@ import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.History;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.Version;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -75,19 +76,25 @@ final class RangeWalk implements AutoCloseable {
         key = first;
         row = null;
         if (nextLatest != null && Arrays.equals(first, nextLatest)) {
-            row = countsOnly && noted == null ? UNREAD : latest.value(); // the past is found by what the row says
+            row = !countsOnly ? latest.value() : noted == null ? UNREAD : latest.version();
             step(latest);
             findLatest();
         }
-        if (nextNoted != null && Arrays.equals(first, nextNoted)) {
+        boolean isNoted = nextNoted != null && Arrays.equals(first, nextNoted);
+        if (isNoted) {
             skipNoted(first);
             findNoted();
         }
-        if (noted != null) {
-            row = history.rowAt(key, row, revision);
+        if (noted != null && !(countsOnly && wasCreated(row))) {
+            row = isNoted ? history.rowAt(key, row, revision) : history.walkBack(row, revision);
         }
         steps++;
         return true;
+    }
+
+    /** Whether the current record's key was created by the revision. Then it had a record there, and a count need not find which. */
+    private boolean wasCreated(byte @Nullable [] current) {
+        return current != null && Version.of(current).createRevision() <= revision;
     }
 
     private boolean isBefore(byte[] one, byte[] other) {
@@ -155,7 +162,7 @@ final class RangeWalk implements AutoCloseable {
         return key;
     }
 
-    /** Its row at the revision, null when it had none. It may be empty where records are only counted. */
+    /** Its row at the revision, null when it had none. Where records are only counted, it may be any bytes. */
     byte @Nullable [] row() {
         return row;
     }

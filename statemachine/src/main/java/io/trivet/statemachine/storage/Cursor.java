@@ -65,6 +65,13 @@ public final class Cursor implements AutoCloseable {
         return Objects.requireNonNull(here).value();
     }
 
+    /** The start of a record's row, which is enough for {@link Version#of}. */
+    public byte[] version() {
+        byte[] start = new byte[RecordCodec.VERSION_BYTES];
+        Objects.requireNonNull(here).value(start);
+        return start;
+    }
+
     public void next() {
         if (here == quick) {
             quick.next();
@@ -73,6 +80,28 @@ public final class Cursor implements AutoCloseable {
             }
         }
         seek(behind(key));
+    }
+
+    /** As so many calls of {@link #next}, but without reading the keys between. Returns how many rows it has left; fewer at the end. */
+    public int skip(int most) {
+        int skipped = 0;
+        while (hasRow() && skipped < most) {
+            int rows = 1;
+            if (here == quick) {
+                for (quick.next(); skipped + rows < most && quick.hasRow(); quick.next()) {
+                    rows++;
+                }
+                if (isSettled(quick)) {
+                    return skipped + rows;
+                }
+                seek(key); // to pass the deleted rows it needs the last key before them, so it goes this way again
+            }
+            for (int i = 0; i < rows; i++) {
+                next();
+            }
+            skipped += rows;
+        }
+        return skipped;
     }
 
     public void previous() {

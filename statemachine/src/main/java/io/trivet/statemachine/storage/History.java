@@ -34,6 +34,12 @@ public final class History {
             Row noted = rows.lastRow(Family.HISTORY, Keys.newestHistory(key), Keys.history(key, revision + 1));
             row = noted == null ? row : supersededBy(Keys.historyRevision(noted.key()), Change.ordinal(noted.value()));
         }
+        return walkBack(row, revision);
+    }
+
+    /** As {@link #rowAt}, for a key that has no noted change after the revision. That saves the search for one. */
+    public byte @Nullable [] walkBack(byte @Nullable [] current, long revision) {
+        byte[] row = current;
         while (row != null && isAfter(row, revision)) {
             Version version = Version.of(row);
             row = supersededBy(version.modRevision(), version.ordinal());

@@ -16,6 +16,9 @@ public final class RecordCodec {
     static final int VERSION = 1;
     static final String WHAT = "record";
 
+    /** The {@link Version} is within so many bytes from the start of a row. */
+    static final int VERSION_BYTES = 3 + 3 * Long.BYTES + Integer.BYTES;
+
     private static final int RECORD = 1;
     private static final int HAS_ORDINAL = 1;
     private static final int HAS_TIME = 2;
@@ -94,6 +97,35 @@ public final class RecordCodec {
         return record;
     }
 
+    /** As {@link #decode(byte[])}, but only what a range needs, and the value stays in the row. */
+    public static RecordFields fields(byte[] row) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(row), WHAT);
+        int flags = flags(in);
+        Version version = version(in, flags);
+        if ((flags & HAS_TIME) != 0) {
+            in.counter();
+        }
+        if ((flags & HAS_EXPIRY) != 0) {
+            ExpiryTime.read(in);
+        }
+        long lease = (flags & HAS_LEASE) == 0 ? 0 : in.counter();
+        if ((flags & HAS_HOLDER) != 0) {
+            in.skipBytes();
+            in.skipBytes();
+        }
+        int contentTypeLength = in.skipBytes();
+        int valueStart = row.length - in.skipBytes();
+        in.end();
+        return new RecordFields(
+                version.modRevision(),
+                version.createRevision(),
+                version.number(),
+                lease,
+                contentTypeLength,
+                row,
+                valueStart);
+    }
+
     /** Whether a row, or none, is of a record that can end by itself. */
     public static boolean expires(byte @Nullable [] row) {
         return row != null && (row[FLAGS_AT] & (HAS_EXPIRY | HAS_LEASE)) != 0;
@@ -112,9 +144,9 @@ public final class RecordCodec {
     private static int flags(ByteReader in) {
         in.version(VERSION);
         int kind = in.unsignedByte();
-        in.check(kind == RECORD, "a row of kind " + kind);
+        in.check(kind == RECORD, "a row of kind ", kind);
         int flags = in.unsignedByte();
-        in.check((flags & ~FLAGS) == 0, "flags " + flags);
+        in.check((flags & ~FLAGS) == 0, "flags ", flags);
         return flags;
     }
 

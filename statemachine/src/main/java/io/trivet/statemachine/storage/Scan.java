@@ -88,6 +88,11 @@ final class Scan implements AutoCloseable {
         return rows.value();
     }
 
+    /** Fills an array with the start of the value. */
+    void value(byte[] start) {
+        rows.value(start);
+    }
+
     /** Where there is no row: whether that is the end; false when it gave up. */
     boolean isAtEnd() {
         try {

@@ -112,8 +112,34 @@ class CursorTest {
             int next = at < 0 ? -at - 1 : at;
             rows.seek(key(target));
             assertEquals(next < there.size() ? there.get(next) : null, number(rows), "seed " + seed);
+            int most = random.nextInt(50);
+            assertEquals(Math.min(most, there.size() - next), rows.skip(most), "skip, seed " + seed);
             rows.seekBefore(key(target));
             assertEquals(next > 0 ? there.get(next - 1) : null, number(rows), "before, seed " + seed);
+        }
+    }
+
+    /** Deleted rows that no cursor has seen yet make the quick scan give up in the middle of a skip. */
+    @Test
+    void when_rowsAreSkipped_then_thoseBehindManyDeletedOnesCountToo() {
+        try (Database database = Database.create(folder.resolve("db"), StoreOptions.DEFAULTS);
+                Batch batch = database.batch()) {
+            for (int key = 0; key < KEYS; key++) {
+                batch.put(Family.LATEST, key(key), key(key));
+                if (key % 500 >= 10) {
+                    batch.delete(Family.LATEST, key(key));
+                }
+            }
+            database.write(batch);
+            try (View view = database.view();
+                    Cursor rows = view.rows(Family.LATEST)) {
+                assertEquals(3, rows.skip(3));
+                assertEquals(3, number(rows));
+                assertEquals(12, rows.skip(12));
+                assertEquals(505, number(rows));
+                assertEquals(15, rows.skip(100));
+                assertEquals(null, number(rows));
+            }
         }
     }
 

@@ -1,0 +1,48 @@
+package io.trivet.statemachine.storage;
+
+import java.util.Arrays;
+
+/**
+ * The fields of a record that a range filters by, sorts by and answers with. {@link RecordCodec#fields} reads them from a row without a copy of
+ * the value.
+ *
+ * @param lease 0 without one
+ * @param bytes end with the value; they must not be changed
+ * @param valueStart where in them the value begins
+ */
+public record RecordFields(
+        long modRevision,
+        long createRevision,
+        long version,
+        long lease,
+        int contentTypeLength,
+        byte[] bytes,
+        int valueStart) {
+    private static final byte[] NONE = {};
+
+    public static RecordFields of(KeyRecord record) {
+        return new RecordFields(
+                record.modRevision(),
+                record.createRevision(),
+                record.version(),
+                record.lease(),
+                record.contentType().length(),
+                record.value(),
+                0);
+    }
+
+    public int valueLength() {
+        return bytes.length - valueStart;
+    }
+
+    /** Compares the values as unsigned bytes. */
+    public int compareValue(RecordFields other) {
+        return Arrays.compareUnsigned(
+                bytes, valueStart, bytes.length, other.bytes, other.valueStart, other.bytes.length);
+    }
+
+    /** The same with an empty value, so that the row takes no memory any more. */
+    public RecordFields withoutValue() {
+        return new RecordFields(modRevision, createRevision, version, lease, contentTypeLength, NONE, 0);
+    }
+}
