@@ -23,14 +23,14 @@ public final class HeldView implements AutoCloseable {
     }
 
     /**
-     * As {@link StoreView#list}, at that moment. After {@link Store#replaceWith} the new content is read: each revision that it has is the
-     * same there.
+     * As {@link StoreView#list}, at that moment, but records may be {@link ListResult.Row}s. After {@link Store#replaceWith} the new content is
+     * read: each revision that it has is the same there.
      */
     public ListResult list(ListRequest request) {
         return store.use(live -> {
             synchronized (this) {
                 if (!isClosed && live.database() == database) {
-                    return Lister.list(view, live.published().time(), request);
+                    return Lister.rows(view, request);
                 }
             }
             return store.view(now -> now.list(request));

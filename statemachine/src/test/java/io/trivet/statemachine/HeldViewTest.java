@@ -12,7 +12,7 @@ import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult;
-import io.trivet.statemachine.list.ListResult.Item;
+import io.trivet.statemachine.list.ListResult.Found;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -29,7 +29,8 @@ class HeldViewTest {
 
     private static List<String> values(ListResult result) {
         return assertInstanceOf(ListResult.Page.class, result).entries().stream()
-                .map(one -> new String(((Item) one).record().value(), StandardCharsets.UTF_8))
+                .map(one -> ((Found) one).fields())
+                .map(one -> new String(one.bytes(), one.valueStart(), one.valueLength(), StandardCharsets.UTF_8))
                 .toList();
     }
 

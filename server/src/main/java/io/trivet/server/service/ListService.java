@@ -62,18 +62,18 @@ public final class ListService implements AutoCloseable {
      * @param count how many records the range has, selected or not
      * @param more whether the limit has left out some
      */
-    public record Selected(long newest, List<ListResult.Item> items, long count, boolean more) {}
+    public record Selected(long newest, List<ListResult.Found> items, long count, boolean more) {}
 
     /** Reads what a filter wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
     public CompletableFuture<Selected> select(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
         return read(range, filter, options, thread, reader -> {
             try (reader) {
-                List<ListResult.Item> items = reader.next(RangeReader.MAX_SORTED_BYTES);
-                if (!reader.hasEnded()) {
+                RangeReader.Part all = reader.next(RangeReader.MAX_SORTED_BYTES);
+                if (!all.isLast()) {
                     throw RangeReader.tooLarge(RangeReader.MAX_SORTED_BYTES);
                 }
-                return new Selected(reader.newest(), items, reader.count(), reader.hasMore());
+                return new Selected(reader.newest(), all.records(), reader.count(), reader.hasMore());
             }
         });
     }

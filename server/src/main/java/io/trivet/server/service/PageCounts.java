@@ -2,6 +2,7 @@ package io.trivet.server.service;
 
 import io.trivet.statemachine.command.KeyRange;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +23,42 @@ final class PageCounts {
         }
     }
 
-    private final Map<Rest, Long> counts = new LinkedHashMap<>() {
+    private final Map<Rest, Counted> counts = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Rest, Long> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Rest, Counted> eldest) {
             return size() > MAX_PAGES;
         }
     };
 
-    /** How many records a range has at a revision; null when that is not known. */
-    synchronized @Nullable Long find(KeyRange range, long revision) {
-        return counts.get(Rest.of(range, revision));
+    /** A range that has so many records. */
+    record Counted(KeyRange range, long count) {}
+
+    /**
+     * The shortest counted range that contains this one and has the same end; null when there is none. It begins earlier if other nodes have
+     * answered the pages between, because etcd's client asks the nodes in turn.
+     */
+    synchronized @Nullable Counted find(KeyRange range, long revision) {
+        Counted best = counts.get(Rest.of(range, revision));
+        if (best != null || range.isEmpty()) {
+            return best;
+        }
+        for (Map.Entry<Rest, Counted> entry : counts.entrySet()) {
+            KeyRange counted = entry.getValue().range();
+            if (entry.getKey().revision() == revision
+                    && Arrays.equals(counted.end(), range.end())
+                    && beginsBefore(counted, range)
+                    && (best == null || beginsBefore(best.range(), counted))) {
+                best = entry.getValue();
+            }
+        }
+        return best;
+    }
+
+    private static boolean beginsBefore(KeyRange one, KeyRange other) {
+        return Arrays.compareUnsigned(one.start(), other.start()) < 0;
     }
 
     synchronized void put(KeyRange range, long revision, long count) {
-        counts.put(Rest.of(range, revision), count);
+        counts.put(Rest.of(range, revision), new Counted(range, count));
     }
 }

@@ -8,8 +8,10 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
+import io.trivet.statemachine.list.ListRequest.Detail;
+import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult;
-import io.trivet.statemachine.list.ListResult.Item;
+import io.trivet.statemachine.list.ListResult.Found;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -41,19 +43,45 @@ public final class RangeReader implements AutoCloseable {
     /** How many records were read. */
     private long read;
 
-    /** As they were before the last part. */
-    private FilteredRecords filteredBefore;
-
-    private @Nullable KeyRange restBefore;
-    private long readBefore;
-
     /** The revision that is read, 0 before the first page. */
     private long revision;
 
+    /** The store's revision, 0 before the first page. */
     private long newest;
 
     /** How many records the range has, where that is known before its end. */
     private @Nullable Long known;
+
+    /**
+     * Records that were read together.
+     *
+     * @param bytes what they take in memory, about
+     * @param behind where the next part begins
+     */
+    public record Part(List<Found> records, long bytes, boolean isFirst, Position behind) {
+        public boolean isLast() {
+            return behind.isEnd();
+        }
+    }
+
+    /** A place between two parts. It holds no records. */
+    public static final class Position {
+        private final FilteredRecords filtered;
+        private final @Nullable KeyRange rest;
+        private final long read;
+        private final boolean isEnd;
+
+        private Position(FilteredRecords filtered, @Nullable KeyRange rest, long read, boolean isEnd) {
+            this.filtered = new FilteredRecords(filtered);
+            this.rest = rest;
+            this.read = read;
+            this.isEnd = isEnd;
+        }
+
+        public boolean isEnd() {
+            return isEnd;
+        }
+    }
 
     /**
      * @param revision as of which; 0 for the newest
@@ -74,39 +102,43 @@ public final class RangeReader implements AutoCloseable {
         this.filter = filter;
         this.revision = revision;
         this.deadline = deadline;
-        this.known = filter.isPage() && revision > 0 ? counts.find(range, revision) : null;
         this.filtered = new FilteredRecords(filter);
-        this.filteredBefore = filtered;
         this.rest = range;
     }
 
     /**
-     * Reads on. Returns nothing only at the end, and what is wanted last together with the end.
+     * Reads on. Only the last part can be empty, and a part that reaches the limit is the last.
      *
      * @param bytes a part ends with the record that makes it so long in memory, about
      * @throws FailureException when the revision cannot be read, or too much would have to be sorted
      */
-    public List<Item> next(long bytes) {
-        filteredBefore = new FilteredRecords(filtered);
-        restBefore = rest;
-        readBefore = read;
+    public Part next(long bytes) {
+        if (newest == 0 && revision > 0 && filter.isPage()) {
+            known = countByEarlierPage();
+        }
+        boolean isFirst = read == 0;
         while (!hasEnded() && (filtered.isSorted() || filtered.isFull() || filtered.bytes() < bytes)) {
             readPage(Math.min(bytes, PAGE_BYTES));
         }
-        List<Item> items = filtered.take();
+        long size = filtered.bytes();
+        List<Found> items = filtered.take();
         read += items.size();
         if (hasEnded() && filter.isPage() && hasMore() && !items.isEmpty()) {
             byte[] last = items.get(items.size() - 1).key();
             counts.put(range.from(Arrays.copyOf(last, last.length + 1)), revision, count() - read);
         }
-        return items;
+        return new Part(items, size, isFirst, new Position(filtered, rest, read, hasEnded()));
     }
 
-    /** Has the last part read once more. */
-    public void back() {
-        filtered = filteredBefore;
-        rest = restBefore;
-        read = readBefore;
+    /** Null if this node has answered no earlier page of the list. */
+    private @Nullable Long countByEarlierPage() {
+        PageCounts.Counted earlier = counts.find(range, revision);
+        if (earlier == null) {
+            return null;
+        }
+        KeyRange between = new KeyRange(earlier.range().start(), range.start());
+        ListRequest request = new ListRequest(between, revision, false, Detail.COUNT, Folding.NONE, 1, PAGE_BYTES);
+        return earlier.count() - lists.page(view::list, request, deadline).count();
     }
 
     private void readPage(long bytes) {
@@ -130,8 +162,8 @@ public final class RangeReader implements AutoCloseable {
                 new Failure.Invalid("answer_too_large", "an answer has at most " + limit + " bytes; set a limit"));
     }
 
-    /** Whether everything was read. Only then {@link #count} and {@link #hasMore} are known. */
-    public boolean hasEnded() {
+    /** Whether everything was read. */
+    private boolean hasEnded() {
         return rest == null || (known != null && filtered.hasMore());
     }
 
@@ -141,8 +173,7 @@ public final class RangeReader implements AutoCloseable {
      * @param bytes how much to read in each turn
      * @param timeout for all of it, which takes longer than a short answer
      */
-    public CompletableFuture<Long> sum(
-            Executor executor, long bytes, Duration timeout, ToLongFunction<List<Item>> size) {
+    public CompletableFuture<Long> sum(Executor executor, long bytes, Duration timeout, ToLongFunction<Part> size) {
         deadline = lists.deadline(timeout);
         CompletableFuture<Long> sum = new CompletableFuture<>();
         executor.execute(() -> add(0, executor, bytes, size, sum));
@@ -150,7 +181,7 @@ public final class RangeReader implements AutoCloseable {
     }
 
     private void add(
-            long before, Executor executor, long bytes, ToLongFunction<List<Item>> size, CompletableFuture<Long> sum) {
+            long before, Executor executor, long bytes, ToLongFunction<Part> size, CompletableFuture<Long> sum) {
         try {
             long now = before + size.applyAsLong(next(bytes));
             if (hasEnded()) {
@@ -163,13 +194,18 @@ public final class RangeReader implements AutoCloseable {
         }
     }
 
-    /** Begins anew, at the same moment. */
-    public void restart() {
+    /** The place before the first part. */
+    public Position start() {
+        return new Position(new FilteredRecords(filter), range, 0, false);
+    }
+
+    /** Goes on from another place, at the same moment and without a deadline. Parts of the same size have the same records as before. */
+    public void goTo(Position position) {
         deadline = null;
         known = hasEnded() ? (Long) count() : known;
-        filtered = new FilteredRecords(filter);
-        rest = range;
-        read = 0;
+        filtered = new FilteredRecords(position.filtered);
+        rest = position.rest;
+        read = position.read;
     }
 
     /** The store's revision at that moment; known after the first part. */
@@ -177,12 +213,12 @@ public final class RangeReader implements AutoCloseable {
         return newest;
     }
 
-    /** How many records the range has, selected or not. */
+    /** How many records the range has, selected or not; known after the last part. */
     public long count() {
         return known == null ? filtered.count() : known;
     }
 
-    /** Whether the limit has left out some that are wanted. */
+    /** Whether the limit has left out some that are wanted; known after the last part. */
     public boolean hasMore() {
         return filtered.hasMore();
     }

@@ -7,8 +7,10 @@ import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult.Entry;
+import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.RecordFields;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -45,10 +47,10 @@ public final class FilteredRecords {
     /** Whether the records do not come in the order that is wanted. */
     private final boolean isSorted;
 
-    private final Comparator<Item> order;
+    private final Comparator<Found> order;
 
     /** The last of the wanted order comes first where they are sorted, so that a better one can take its place. */
-    private final Collection<Item> kept;
+    private final Collection<Found> kept;
 
     /** How many were taken away before those that are kept. */
     private long taken;
@@ -73,16 +75,16 @@ public final class FilteredRecords {
         more = other.more;
     }
 
-    private static Comparator<Item> order(RangeFilter filter) {
-        Comparator<Item> byTarget = switch (filter.target()) {
-            case KEY -> Comparator.comparing(Item::key, Arrays::compareUnsigned);
-            case VERSION -> Comparator.comparingLong(item -> item.record().version());
-            case CREATE -> Comparator.comparingLong(item -> item.record().createRevision());
-            case MOD -> Comparator.comparingLong(item -> item.record().modRevision());
-            case VALUE -> Comparator.comparing(item -> item.record().value(), Arrays::compareUnsigned);
+    private static Comparator<Found> order(RangeFilter filter) {
+        Comparator<Found> byTarget = switch (filter.target()) {
+            case KEY -> Comparator.comparing(Found::key, Arrays::compareUnsigned);
+            case VERSION -> Comparator.comparingLong(found -> found.fields().version());
+            case CREATE -> Comparator.comparingLong(found -> found.fields().createRevision());
+            case MOD -> Comparator.comparingLong(found -> found.fields().modRevision());
+            case VALUE -> Comparator.comparing(Found::fields, RecordFields::compareValue);
         };
         return (filter.order() == Order.DESCENDING ? byTarget.reversed() : byTarget)
-                .thenComparing(Item::key, Arrays::compareUnsigned);
+                .thenComparing(Found::key, Arrays::compareUnsigned);
     }
 
     /** Whether nothing of the answer is known before its last record. */
@@ -118,8 +120,7 @@ public final class FilteredRecords {
     /** Takes a page that was asked for. */
     public void add(ListResult.Page page) {
         for (Entry entry : page.entries()) {
-            Item item = (Item) entry;
-            add(item.key(), item.record());
+            add((Found) entry);
         }
         count += page.count() - page.entries().size();
     }
@@ -131,14 +132,18 @@ public final class FilteredRecords {
 
     /** Takes the next record. */
     public void add(byte[] key, KeyRecord record) {
+        add(new Item(key, record));
+    }
+
+    private void add(Found found) {
         count++;
-        if (filter.countOnly() || !isWanted(record)) {
+        if (filter.countOnly() || !isWanted(found.fields())) {
             return;
         }
-        Item item = new Item(key, detail() == Detail.RECORD ? record : record.withoutValue());
+        Found item = detail() == Detail.RECORD ? found : found.withoutValue();
         if (isFull()) {
             more = true;
-            if (!(kept instanceof PriorityQueue<Item> sorted) || order.compare(item, sorted.element()) >= 0) {
+            if (!(kept instanceof PriorityQueue<Found> sorted) || order.compare(item, sorted.element()) >= 0) {
                 return;
             }
             bytes -= bytes(sorted.remove());
@@ -152,7 +157,7 @@ public final class FilteredRecords {
         return taken + kept.size() >= limit;
     }
 
-    private boolean isWanted(KeyRecord record) {
+    private boolean isWanted(RecordFields record) {
         return isWithin(record.modRevision(), filter.minModRevision(), filter.maxModRevision())
                 && isWithin(record.createRevision(), filter.minCreateRevision(), filter.maxCreateRevision());
     }
@@ -161,12 +166,9 @@ public final class FilteredRecords {
         return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
 
-    private static long bytes(Item item) {
-        KeyRecord record = item.record();
-        return ITEM_BYTES
-                + item.key().length
-                + record.value().length
-                + record.contentType().length();
+    private static long bytes(Found found) {
+        RecordFields record = found.fields();
+        return ITEM_BYTES + found.key().length + record.valueLength() + record.contentTypeLength();
     }
 
     /** About how many bytes the records take that it keeps now. */
@@ -174,21 +176,25 @@ public final class FilteredRecords {
         return bytes;
     }
 
-    /** What is selected, in the order that is wanted. */
+    /** What is selected, in the order that is wanted. It must have been given {@link Item}s alone. */
     public List<Item> items() {
-        List<Item> items = new ArrayList<>(kept);
+        return selected().stream().map(Item.class::cast).toList();
+    }
+
+    private List<Found> selected() {
+        List<Found> items = new ArrayList<>(kept);
         if (isSorted) {
             items.sort(order);
         }
         if (filter.keysOnly()) {
-            items.replaceAll(item -> new Item(item.key(), item.record().withoutValue()));
+            items.replaceAll(Found::withoutValue);
         }
         return items;
     }
 
     /** Takes away what is selected so far, in the order that is wanted: where it {@link #isSorted}, only at the end. */
-    public List<Item> take() {
-        List<Item> items = items();
+    public List<Found> take() {
+        List<Found> items = selected();
         taken += items.size();
         kept.clear();
         bytes = 0;

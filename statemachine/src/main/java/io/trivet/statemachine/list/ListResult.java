@@ -2,6 +2,7 @@ package io.trivet.statemachine.list;
 
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.RecordFields;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,35 @@ public sealed interface ListResult {
     /** One line of a list. */
     sealed interface Entry {}
 
+    /** A key that has a record. */
+    sealed interface Found extends Entry {
+        byte[] key();
+
+        RecordFields fields();
+
+        Found withoutValue();
+    }
+
     /** A key and its record. */
-    record Item(byte[] key, KeyRecord record) implements Entry {}
+    record Item(byte[] key, KeyRecord record) implements Found {
+        @Override
+        public RecordFields fields() {
+            return RecordFields.of(record);
+        }
+
+        @Override
+        public Item withoutValue() {
+            return new Item(key, record.withoutValue());
+        }
+    }
+
+    /** A key and its row, which is not decoded. That is much cheaper than an {@link Item}, but tells no expiry. */
+    record Row(byte[] key, RecordFields fields) implements Found {
+        @Override
+        public Row withoutValue() {
+            return new Row(key, fields.withoutValue());
+        }
+    }
 
     /** Stands for all keys that begin with {@code prefix}. */
     record Folder(byte[] prefix) implements Entry {}

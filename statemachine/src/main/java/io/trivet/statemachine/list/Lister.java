@@ -5,11 +5,14 @@ import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult.Entry;
 import io.trivet.statemachine.list.ListResult.Folder;
+import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.list.ListResult.Item;
+import io.trivet.statemachine.list.ListResult.Row;
 import io.trivet.statemachine.storage.ClusterTime;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.ExpiryRows;
-import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
@@ -24,20 +27,39 @@ public final class Lister {
     private static final int MAX_STEPS = 20_000;
 
     private final View view;
-    private final ClusterTime time;
     private final ListRequest request;
+    private final Decoder decoder;
     private final List<Entry> entries = new ArrayList<>();
     private long count;
     private long bytes;
 
-    private Lister(View view, ClusterTime time, ListRequest request) {
-        this.view = view;
-        this.time = time;
-        this.request = request;
+    /** Makes the entry for a key and its row. */
+    private interface Decoder {
+        Found decode(byte[] key, byte[] row);
     }
 
-    /** @param time by which records expire */
+    private Lister(View view, ListRequest request, Decoder decoder) {
+        this.view = view;
+        this.request = request;
+        this.decoder = decoder;
+    }
+
+    /**
+     * Lists records as {@link Item}s.
+     *
+     * @param time by which records expire
+     */
     public static ListResult list(View view, ClusterTime time, ListRequest request) {
+        return list(
+                view, request, (key, row) -> new Item(key, ExpiryRows.withExpiry(view, time, RecordCodec.decode(row))));
+    }
+
+    /** Lists records as {@link Row}s. */
+    public static ListResult rows(View view, ListRequest request) {
+        return list(view, request, (key, row) -> new Row(key, RecordCodec.fields(row)));
+    }
+
+    private static ListResult list(View view, ListRequest request, Decoder decoder) {
         StoreState state = Meta.state(view);
         long revision = request.revision() == 0 ? state.revision() : request.revision();
         if (revision > state.revision()) {
@@ -45,17 +67,36 @@ public final class Lister {
         } else if (revision < state.compactedRevision()) {
             return new ListResult.Compacted(state.compactedRevision());
         }
-        return new Lister(view, time, request).page(state, revision);
+        return new Lister(view, request, decoder).page(state, revision);
     }
 
     private ListResult.Page page(StoreState state, long revision) {
-        KeyRange rest = null;
-        if (!request.range().isEmpty()) {
+        KeyRange rest;
+        if (request.range().isEmpty()) {
+            rest = null;
+        } else if (revision == state.revision() && isPlainCount()) {
+            rest = countLatest();
+        } else {
             try (RangeWalk walk = new RangeWalk(view, state, request, revision, MAX_STEPS)) {
                 rest = fill(walk);
             }
         }
         return new ListResult.Page(revision, state.revision(), entries, count, rest);
+    }
+
+    private boolean isPlainCount() {
+        return request.detail() == Detail.COUNT
+                && !request.reverse()
+                && request.folding().delimiter().length == 0;
+    }
+
+    /** Does what {@link #fill} would, but reads no keys: each first page of Kubernetes counts all records behind it. */
+    private @Nullable KeyRange countLatest() {
+        KeyRange range = request.range();
+        try (Cursor latest = view.rows(Family.LATEST, range.start(), range.end())) {
+            count = latest.skip(MAX_STEPS);
+            return latest.hasRow() ? range.from(latest.key()) : null;
+        }
     }
 
     /** Returns where the next page begins. */
@@ -92,12 +133,12 @@ public final class Lister {
             entries.add(new Folder(folder));
             return;
         }
-        KeyRecord record = ExpiryRows.withExpiry(view, time, RecordCodec.decode(row));
+        Found found = decoder.decode(walk.key(), row);
         if (request.detail() == Detail.WITHOUT_VALUE) {
-            record = record.withoutValue();
+            found = found.withoutValue();
         }
-        bytes += walk.key().length + record.value().length;
-        entries.add(new Item(walk.key(), record));
+        bytes += walk.key().length + found.fields().valueLength();
+        entries.add(found);
     }
 
     /** The folder that a key is in; null when it is in none. */

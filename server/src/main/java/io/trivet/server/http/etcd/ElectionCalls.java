@@ -20,7 +20,7 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ListService.Selected;
 import io.trivet.server.service.watch.WatchService;
-import io.trivet.statemachine.list.ListResult.Item;
+import io.trivet.statemachine.list.ListResult.Found;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -116,10 +116,10 @@ final class ElectionCalls {
         if (found.items().isEmpty()) {
             return null;
         }
-        Item first = found.items().get(0);
+        Found first = found.items().get(0);
         return LeaderResponse.newBuilder()
                 .setHeader(headers.at(found.newest()))
-                .setKv(KeyValues.of(first.key(), first.record()))
+                .setKv(KeyValues.of(first.key(), first.fields()))
                 .build();
     }
 }

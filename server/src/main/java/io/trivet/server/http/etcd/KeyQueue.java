@@ -23,7 +23,7 @@ import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.RangeFilter.Order;
 import io.trivet.statemachine.command.RangeFilter.Target;
-import io.trivet.statemachine.list.ListResult.Item;
+import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.KeyRecord;
@@ -164,8 +164,8 @@ final class KeyQueue {
     }
 
     /** Completes when the record before is gone, or the client is. This node hears of it without a leader too. */
-    private CompletableFuture<KvRead> awaitEnd(Request request, Item before, WaitingClient client) {
-        long created = before.record().createRevision();
+    private CompletableFuture<KvRead> awaitEnd(Request request, Found before, WaitingClient client) {
+        long created = before.fields().createRevision();
         return waits.read(
                 before.key(),
                 new ReadOptions(Consistency.STALE, null, 0, 0, request.limits().maxTimeout()),
@@ -181,7 +181,7 @@ final class KeyQueue {
         return answered(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), client)
                 .thenApply(found -> {
                     boolean isThere = !found.items().isEmpty()
-                            && found.items().get(0).record().createRevision() == entry.createRevision();
+                            && found.items().get(0).fields().createRevision() == entry.createRevision();
                     if (!isThere) {
                         throw EtcdErrors.SESSION_EXPIRED.exception();
                     }

@@ -7,6 +7,7 @@ import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.message.Request;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.RecordFields;
 
 /** Keys, ranges and records as etcd's messages have them. Stateless. */
 final class KeyValues {
@@ -16,12 +17,16 @@ final class KeyValues {
 
     /** A record whose array is not changed any more. */
     static KeyValue of(byte[] key, KeyRecord record) {
+        return of(key, RecordFields.of(record));
+    }
+
+    static KeyValue of(byte[] key, RecordFields record) {
         return KeyValue.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
                 .setCreateRevision(record.createRevision())
                 .setModRevision(record.modRevision())
                 .setVersion(record.version())
-                .setValue(UnsafeByteOperations.unsafeWrap(record.value()))
+                .setValue(UnsafeByteOperations.unsafeWrap(record.bytes(), record.valueStart(), record.valueLength()))
                 .setLease(record.lease())
                 .build();
     }

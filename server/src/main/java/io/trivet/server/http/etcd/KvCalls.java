@@ -7,13 +7,13 @@ import io.trivet.etcd.DeleteRangeResponse;
 import io.trivet.etcd.PutRequest;
 import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeRequest;
-import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
+import io.trivet.server.http.answer.PartMemory;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
@@ -30,6 +30,8 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.list.ListResult.Found;
+import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.util.List;
@@ -40,18 +42,24 @@ import java.util.function.BiFunction;
 final class KvCalls {
     static final String CONTENT_TYPE = "application/octet-stream";
 
+    /** For the parts that all long ranges keep between reading and sending. It is memory of their own, so no other answer waits for it. */
+    private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
     private final KeyValueService keys;
     private final ListService lists;
     private final EtcdWrites writes;
     private final RangeDeletions deletions;
     private final AnswerHeaders headers;
+    private final LongRange.Context longRanges;
 
-    KvCalls(Services services, EtcdWrites writes, AnswerHeaders headers) {
+    KvCalls(Services services, EtcdWrites writes, AnswerHeaders headers, Limits limits) {
         this.keys = services.keys();
         this.lists = services.lists();
         this.writes = writes;
         this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
+        PartMemory kept = new PartMemory(services.scheduler(), Math.min(limits.maxInflightBytes(), MAX_KEPT_BYTES));
+        this.longRanges = new LongRange.Context(lists.parts(), kept, headers::at, limits.maxTimeout());
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
@@ -102,22 +110,17 @@ final class KvCalls {
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }
         return lists.read(range, filter, options, request.executor(), reader -> {
-            RangeAnswer answer = RangeAnswer.of(
-                    reader, lists.parts(), headers, request.limits().maxTimeout());
             if (options.revision() > 0 && options.revision() <= lists.compactedRevision()) {
                 throw EtcdErrors.COMPACTED.exception(); // our own API may still have the last state of that past
             }
-            return answer;
+            return LongRange.read(reader, longRanges);
         });
     }
 
-    private RangeResponse found(byte[] key, KvRead read) {
-        RangeResponse.Builder answer = RangeResponse.newBuilder().setHeader(headers.at(read.revision()));
+    private RangePart found(byte[] key, KvRead read) {
         KeyRecord record = read.record();
-        if (record != null) {
-            answer.addKvs(KeyValues.of(key, record)).setCount(1);
-        }
-        return answer.build();
+        List<Found> records = record == null ? List.of() : List.of(new Item(key, record));
+        return new RangePart(records, new RangePart.End(headers.at(read.revision()), false, records.size()));
     }
 
     private CompletableFuture<PutResponse> put(Request request, PutRequest asked) {

@@ -1,10 +1,11 @@
 package io.trivet.server.http.etcd;
 
-import com.google.protobuf.CodedOutputStream;
-import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.etcd.RangeStreamResponse;
+import io.trivet.etcd.ResponseHeader;
+import io.trivet.server.http.answer.KeptParts;
+import io.trivet.server.http.answer.KeptParts.Encoded;
+import io.trivet.server.http.answer.PartMemory;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.GatewayJson;
@@ -13,154 +14,202 @@ import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.RangeReader;
-import io.trivet.statemachine.list.ListResult.Item;
+import io.trivet.server.service.RangeReader.Part;
+import io.trivet.server.service.RangeReader.Position;
+import io.trivet.statemachine.list.ListResult.Found;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer to a {@link RangeRequest} that is too long for memory: it is read and encoded part by part, while the client takes it. The parts
- * are messages of their own, and merged they are the answer. In protobuf that is to write one behind the other.
+ * An answer to a {@link RangeRequest} that may be too long for memory: it is read and encoded part by part, while the client takes it. The
+ * parts are messages of their own, and merged they are the answer. In protobuf that is to write one behind the other.
  */
 final class LongRange implements RangeAnswer {
+    /** Longer answers are not sent as a whole, because hundreds of clients that read nothing would use up the memory. */
+    private static final long SHORT_BYTES = 512 << 10;
+
+    private final Context context;
     private final RangeReader reader;
-    private final Executor executor;
-    private final AnswerHeaders headers;
-    private final Duration timeout;
-    private final long firstBytes;
+    private final KeptParts<Position> kept;
 
-    /** All but the records; null until they were read once. */
-    private @Nullable RangeResponse end;
+    /** Those that were read to find out whether the answer is short. Emptied when the answer begins, as their memory is not counted. */
+    private final List<Part> first = new ArrayList<>();
 
-    /** Writes a part of the answer. */
-    private interface Encoding {
-        byte[] encode(RangeResponse part, boolean isFirst, boolean isLast);
-    }
+    /** Null until the last part was read. */
+    private RangePart.@Nullable End end;
 
     /**
-     * @param timeout for the first reading of all records
-     * @param first those that were read already
+     * What all long ranges of a node share.
+     *
+     * @param executor reads their parts
+     * @param memory for their {@link KeptParts}
+     * @param headers makes the header for a revision
+     * @param timeout for reading all of a range before it is sent
      */
-    LongRange(RangeReader reader, Executor executor, AnswerHeaders headers, Duration timeout, List<Item> first) {
+    record Context(Executor executor, PartMemory memory, LongFunction<ResponseHeader> headers, Duration timeout) {}
+
+    private LongRange(Context context, RangeReader reader) {
+        this.context = context;
         this.reader = reader;
-        this.executor = executor;
-        this.headers = headers;
-        this.timeout = timeout;
-        this.firstBytes = bytes(first);
+        this.kept = new KeptParts<>(context.memory(), context.executor());
     }
 
-    /** What an answer has beside its records; must be called when all are read. */
-    static RangeResponse.Builder end(RangeReader reader, AnswerHeaders headers) {
-        return RangeResponse.newBuilder()
-                .setHeader(headers.at(reader.newest()))
-                .setCount(reader.count())
-                .setMore(reader.hasMore());
+    /** Reads all of a short answer, or the beginning of a long one. */
+    static RangeAnswer read(RangeReader reader, Context context) {
+        LongRange range = new LongRange(context, reader);
+        List<Found> records = new ArrayList<>();
+        for (long bytes = 0; bytes < SHORT_BYTES; ) {
+            Part part = reader.next(Body.Parts.BYTES);
+            records.addAll(part.records());
+            if (part.isLast()) {
+                reader.close();
+                return new InMemory(new RangePart(records, range.end()));
+            }
+            range.first.add(part);
+            bytes += part.bytes();
+        }
+        return range;
     }
 
-    static List<KeyValue> keyValues(List<Item> items) {
-        return items.stream()
-                .map(item -> KeyValues.of(item.key(), item.record()))
-                .toList();
-    }
-
-    /** How many bytes records take in the answer. */
-    private static long bytes(List<Item> items) {
-        return keyValues(items).stream()
-                .mapToLong(one -> CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, one))
-                .sum();
-    }
-
-    /** One message. Its length comes before it, so all is read twice. */
+    /** One message. Its length comes before it, so all is read before it is sent. What cannot be kept meanwhile is read twice. */
     @Override
     public CompletableFuture<Response> overGrpc() {
-        return reader.sum(executor, Body.Parts.BYTES, timeout, LongRange::bytes)
+        long firstBytes = first.stream().mapToLong(this::keep).sum();
+        first.clear();
+        return reader.sum(context.executor(), Body.Parts.BYTES, context.timeout(), this::keep)
                 .thenApply(rest -> {
-                    long length = firstBytes + rest + end().getSerializedSize();
+                    long length = firstBytes + rest;
                     if (length > Integer.MAX_VALUE) {
                         throw EtcdErrors.TOO_LARGE.exception(); // for clients, too
                     }
                     return EtcdMethods.overGrpc(
-                            parts((part, isFirst, isLast) ->
-                                    isFirst ? GrpcMessages.encodeFirst(part, (int) length) : part.toByteArray()),
-                            executor);
+                            new Parts(part -> of(part).fields(), fields -> withHeader(fields, (int) length)),
+                            context.executor());
                 })
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        reader.close();
+                        close();
                     }
                 });
+    }
+
+    /** Keeps a part if it can, and returns how many bytes it takes in the message. */
+    private long keep(Part part) {
+        RangePart message = of(part);
+        kept.offer(message.length(), message::fields, part.behind());
+        return message.length();
+    }
+
+    private static byte[] withHeader(byte[] fields, int length) {
+        byte[] bytes = GrpcMessages.begin(length, fields.length);
+        System.arraycopy(fields, 0, bytes, GrpcMessages.HEADER_BYTES, fields.length);
+        return bytes;
     }
 
     /** A message for each part. */
     @Override
     public Response inMessages() {
-        return EtcdMethods.overGrpc(
-                parts((part, isFirst, isLast) -> GrpcMessages.encode(
-                        RangeStreamResponse.newBuilder().setRangeResponse(part).build())),
-                executor);
+        return EtcdMethods.overGrpc(withoutLength(part -> of(part).inStream()), context.executor());
     }
 
     /** One object. The header comes behind the records. */
     @Override
     public Response inJson() {
         return new Response(
-                200, Map.of(), Json.MEDIA_TYPE, new Body.InParts(parts(LongRange::json), executor, Map.of()));
+                200,
+                Map.of(),
+                Json.MEDIA_TYPE,
+                new Body.InParts(withoutLength(this::json), context.executor(), Map.of()));
     }
 
-    private static byte[] json(RangeResponse part, boolean isFirst, boolean isLast) {
-        String records = part.getKvsList().stream().map(GatewayJson::text).collect(Collectors.joining(","));
-        String separator = isFirst ? "{\"kvs\":[" : records.isEmpty() ? "" : ",";
-        String end = isLast
-                ? "]," + GatewayJson.text(part.toBuilder().clearKvs().build()).substring(1) + "\n"
+    private byte[] json(Part part) {
+        RangeResponse message = of(part).message();
+        String records = message.getKvsList().stream().map(GatewayJson::text).collect(Collectors.joining(","));
+        String separator = part.isFirst() ? "{\"kvs\":[" : records.isEmpty() ? "" : ",";
+        String behind = part.isLast()
+                ? "],"
+                        + GatewayJson.text(message.toBuilder().clearKvs().build())
+                                .substring(1) + "\n"
                 : "";
-        return (separator + records + end).getBytes(StandardCharsets.UTF_8);
+        return (separator + records + behind).getBytes(StandardCharsets.UTF_8);
     }
 
-    private RangeResponse end() {
+    /** Begins anew, without reading ahead. */
+    private Body.Parts withoutLength(Function<Part, byte[]> encoding) {
+        first.clear();
+        return new Parts(encoding, UnaryOperator.identity());
+    }
+
+    private RangePart of(Part part) {
+        return new RangePart(part.records(), part.isLast() ? end() : null);
+    }
+
+    /** The same each time, also after an election: the length of the message counts on it. */
+    private RangePart.End end() {
         if (end == null) {
-            end = end(reader, headers).build();
+            end = new RangePart.End(context.headers().apply(reader.newest()), reader.hasMore(), reader.count());
         }
         return end;
     }
 
-    private Body.Parts parts(Encoding encoding) {
-        reader.restart();
-        return new Body.Parts() {
-            private boolean isFirst = true;
-            private boolean wasFirst;
-            private boolean isLast;
+    private void close() {
+        kept.forget();
+        reader.close();
+    }
 
-            @Override
-            public byte @Nullable [] next() {
-                if (isLast) {
-                    return null;
-                }
-                List<KeyValue> records = keyValues(reader.next(BYTES));
-                isLast = reader.hasEnded();
-                RangeResponse.Builder part = isLast ? end().toBuilder() : RangeResponse.newBuilder();
-                byte[] bytes = encoding.encode(part.addAllKvs(records).build(), isFirst, isLast);
-                wasFirst = isFirst;
-                isFirst = false;
-                return bytes;
-            }
+    /** Sends the parts that were kept, and then reads on behind the last of them. */
+    private final class Parts implements Body.Parts {
+        private final Function<Part, byte[]> encoding;
+        private final UnaryOperator<byte[]> beginning;
+        private final Position start = reader.start();
+        private Position position = start;
 
-            @Override
-            public boolean back() {
-                reader.back();
-                isFirst = wasFirst;
-                isLast = false;
-                return true;
-            }
+        /** Where the last part began. */
+        private Position before = start;
 
-            @Override
-            public void close() {
-                reader.close();
+        /** @param beginning changes the first part */
+        Parts(Function<Part, byte[]> encoding, UnaryOperator<byte[]> beginning) {
+            this.encoding = encoding;
+            this.beginning = beginning;
+        }
+
+        @Override
+        public byte @Nullable [] next() {
+            if (position.isEnd()) {
+                return null;
             }
-        };
+            Encoded<Position> next = kept.poll();
+            if (next == null) {
+                reader.goTo(position);
+                Part part = reader.next(BYTES);
+                next = new Encoded<>(encoding.apply(part), part.behind());
+            }
+            before = position;
+            position = next.behind();
+            return before.equals(start) ? beginning.apply(next.bytes()) : next.bytes();
+        }
+
+        /** The client reads nothing, so the kept parts go too. */
+        @Override
+        public boolean back() {
+            kept.forget();
+            position = before;
+            return true;
+        }
+
+        @Override
+        public void close() {
+            LongRange.this.close();
+        }
     }
 }

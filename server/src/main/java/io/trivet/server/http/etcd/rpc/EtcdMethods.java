@@ -115,8 +115,12 @@ public final class EtcdMethods {
 
     /** An answer over gRPC that is one message. */
     public static Response overGrpc(Message answer) {
-        return new Response(
-                200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.WithTrailers(GrpcMessages.encode(answer), OK));
+        return overGrpc(GrpcMessages.encode(answer));
+    }
+
+    /** The same for a message that is encoded, with its header. */
+    public static Response overGrpc(byte[] answer) {
+        return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.WithTrailers(answer, OK));
     }
 
     /** One that is made part by part: of one message, or of several. */

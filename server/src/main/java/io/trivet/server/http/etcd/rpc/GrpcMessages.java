@@ -25,26 +25,24 @@ public final class GrpcMessages {
 
     public static byte[] encode(Message message) {
         int size = message.getSerializedSize();
-        return encode(message, size, size);
-    }
-
-    /**
-     * Writes the header of a message with its first fields.
-     *
-     * @param length that of the whole message
-     */
-    public static byte[] encodeFirst(Message part, int length) {
-        return encode(part, part.getSerializedSize(), length);
-    }
-
-    private static byte[] encode(Message message, int size, int length) {
-        byte[] bytes = new byte[HEADER_BYTES + size];
-        ByteBuffer.wrap(bytes).putInt(1, length);
+        byte[] bytes = begin(size, size);
         try {
             message.writeTo(CodedOutputStream.newInstance(bytes, HEADER_BYTES, size));
         } catch (IOException e) {
             throw new UncheckedIOException(e); // there is room for all of it
         }
+        return bytes;
+    }
+
+    /**
+     * Writes the header of a message.
+     *
+     * @param length that of the whole message
+     * @param room how many bytes to leave behind the header
+     */
+    public static byte[] begin(int length, int room) {
+        byte[] bytes = new byte[HEADER_BYTES + room];
+        ByteBuffer.wrap(bytes).putInt(1, length);
         return bytes;
     }
 

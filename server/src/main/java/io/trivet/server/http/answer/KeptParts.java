@@ -1,0 +1,66 @@
+package io.trivet.server.http.answer;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first parts of a long answer, which were made before the client could take them. Keeping them only saves making them again. So it keeps
+ * no more once memory is short, and forgets all when it has had memory for long that others need. Thread-safe.
+ *
+ * @param <P> a place between two parts
+ */
+public final class KeptParts<P> {
+    /** The bytes of a part, and where the next one begins. */
+    public record Encoded<P>(byte[] bytes, P behind) {}
+
+    private record Kept<P>(PartMemory.Room room, P behind) {}
+
+    private final PartMemory memory;
+    private final Executor executor;
+    private final Queue<Kept<P>> parts = new ArrayDeque<>();
+
+    /** Set once a part is missing, because the parts that are kept must have no gap. */
+    private boolean isFull;
+
+    /** @param executor forgets the parts when others need their memory */
+    public KeptParts(PartMemory memory, Executor executor) {
+        this.memory = memory;
+        this.executor = executor;
+    }
+
+    /**
+     * Keeps the next part, if there is memory for it and all before it were kept.
+     *
+     * @param bytes makes the part, which has that length; called only if it is kept
+     */
+    public synchronized void offer(int length, Supplier<byte[]> bytes, P behind) {
+        PartMemory.Room room = isFull ? null : memory.tryTake(length, () -> executor.execute(this::forget));
+        if (room == null) {
+            isFull = true;
+        } else {
+            parts.add(new Kept<>(room, behind));
+            room.write(bytes.get());
+        }
+    }
+
+    /** Takes away the first part; null when none is left. */
+    public synchronized @Nullable Encoded<P> poll() {
+        if (parts.isEmpty()) {
+            return null;
+        }
+        byte[] bytes = parts.element().room().read();
+        Kept<P> first = parts.remove();
+        first.room().giveBack();
+        return new Encoded<>(bytes, first.behind());
+    }
+
+    /** Gives all memory back, and keeps nothing from now on. */
+    public synchronized void forget() {
+        isFull = true;
+        parts.forEach(kept -> kept.room().giveBack());
+        parts.clear();
+    }
+}

@@ -1,0 +1,154 @@
+package io.trivet.server.http.etcd;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.RangeResponse;
+import io.trivet.etcd.RangeStreamResponse;
+import io.trivet.etcd.ResponseHeader;
+import io.trivet.server.http.etcd.rpc.GrpcMessages;
+import io.trivet.statemachine.list.ListResult.Found;
+import io.trivet.statemachine.storage.RecordFields;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link RangeResponse}, or a part of one. It writes the bytes that protobuf would write for {@link #message}, but straight from the rows,
+ * because making a {@link KeyValue} of each record takes longer than reading it.
+ */
+final class RangePart {
+    /** The numbers of all fields are below 16. */
+    private static final int TAG_BYTES = 1;
+
+    private final List<Found> records;
+    private final @Nullable End end;
+
+    /** The length of each record's {@link KeyValue}. */
+    private final int[] lengths;
+
+    private final int length;
+
+    /**
+     * What an answer has beside its records.
+     *
+     * @param more whether the limit has left out some records
+     * @param count how many records the range has
+     */
+    record End(ResponseHeader header, boolean more, long count) {}
+
+    /** @param end null for all but the last part */
+    RangePart(List<Found> records, @Nullable End end) {
+        this.records = records;
+        this.end = end;
+        this.lengths = new int[records.size()];
+        int sum = end == null ? 0 : length(end);
+        for (int i = 0; i < lengths.length; i++) {
+            lengths[i] = length(records.get(i));
+            sum += withLength(lengths[i]);
+        }
+        this.length = sum;
+    }
+
+    RangeResponse message() {
+        RangeResponse.Builder message = RangeResponse.newBuilder();
+        records.forEach(found -> message.addKvs(KeyValues.of(found.key(), found.fields())));
+        if (end != null) {
+            message.setHeader(end.header()).setMore(end.more()).setCount(end.count());
+        }
+        return message.build();
+    }
+
+    /** How many bytes the fields take. */
+    int length() {
+        return length;
+    }
+
+    /** The fields alone. Those of all parts, one behind the other, are the message. */
+    byte[] fields() {
+        return write(new byte[length], 0, false);
+    }
+
+    /** A whole message of gRPC. */
+    byte[] overGrpc() {
+        return write(GrpcMessages.begin(length, length), GrpcMessages.HEADER_BYTES, false);
+    }
+
+    /** The same inside a {@link RangeStreamResponse}. */
+    byte[] inStream() {
+        int outer = withLength(length);
+        return write(GrpcMessages.begin(outer, outer), GrpcMessages.HEADER_BYTES, true);
+    }
+
+    private byte[] write(byte[] bytes, int start, boolean inStream) {
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes, start, bytes.length - start);
+        try {
+            if (inStream) {
+                beginMessage(out, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER, length);
+            }
+            if (end != null) {
+                out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, end.header());
+            }
+            for (int i = 0; i < lengths.length; i++) {
+                beginMessage(out, RangeResponse.KVS_FIELD_NUMBER, lengths[i]);
+                write(out, records.get(i));
+            }
+            if (end != null) {
+                write(out, RangeResponse.MORE_FIELD_NUMBER, end.more() ? 1 : 0);
+                write(out, RangeResponse.COUNT_FIELD_NUMBER, end.count());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // there is room for all of it
+        }
+        out.checkNoSpaceLeft();
+        return bytes;
+    }
+
+    private static void beginMessage(CodedOutputStream out, int field, int length) throws IOException {
+        out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(length);
+    }
+
+    private static void write(CodedOutputStream out, Found found) throws IOException {
+        RecordFields record = found.fields();
+        out.writeByteArray(KeyValue.KEY_FIELD_NUMBER, found.key());
+        write(out, KeyValue.CREATE_REVISION_FIELD_NUMBER, record.createRevision());
+        write(out, KeyValue.MOD_REVISION_FIELD_NUMBER, record.modRevision());
+        write(out, KeyValue.VERSION_FIELD_NUMBER, record.version());
+        if (record.valueLength() > 0) {
+            out.writeByteArray(KeyValue.VALUE_FIELD_NUMBER, record.bytes(), record.valueStart(), record.valueLength());
+        }
+        write(out, KeyValue.LEASE_FIELD_NUMBER, record.lease());
+    }
+
+    /** Protobuf leaves out a field that is 0 or empty. */
+    private static void write(CodedOutputStream out, int field, long number) throws IOException {
+        if (number != 0) {
+            out.writeUInt64(field, number);
+        }
+    }
+
+    private static int length(Found found) {
+        RecordFields record = found.fields();
+        return withLength(found.key().length)
+                + length(record.createRevision())
+                + length(record.modRevision())
+                + length(record.version())
+                + (record.valueLength() > 0 ? withLength(record.valueLength()) : 0)
+                + length(record.lease());
+    }
+
+    private static int length(End end) {
+        return withLength(end.header().getSerializedSize()) + length(end.more() ? 1 : 0) + length(end.count());
+    }
+
+    private static int length(long number) {
+        return number == 0 ? 0 : TAG_BYTES + CodedOutputStream.computeUInt64SizeNoTag(number);
+    }
+
+    /** What a field of so many bytes takes, with its tag and its length. */
+    private static int withLength(int bytes) {
+        return TAG_BYTES + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
+    }
+}

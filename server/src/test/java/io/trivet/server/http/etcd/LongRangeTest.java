@@ -1,0 +1,210 @@
+package io.trivet.server.http.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.RangeResponse;
+import io.trivet.etcd.ResponseHeader;
+import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.answer.PartMemory;
+import io.trivet.server.http.etcd.rpc.GrpcMessages;
+import io.trivet.server.http.message.Body;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.service.AppliedLog;
+import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.ListService;
+import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ranges of a real store, without a connection. */
+class LongRangeTest {
+    private static final int RECORDS = 200;
+    private static final int VALUE_BYTES = 5_000;
+    private static final int PLENTY = 1_300_000;
+    private static final int SOME = 300_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final RangeRequest ALL =
+            RangeRequest.newBuilder().setKey(key(0)).build();
+
+    private final Random random = new Random(1);
+    private Store store;
+    private AppliedLog log;
+    private ListService lists;
+
+    /** Changes with each header, as if there were elections all the time. */
+    private long term;
+
+    @BeforeEach
+    void open(@TempDir Path folder) {
+        store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        log = new AppliedLog(store);
+        KeyValueService keys = new KeyValueService(
+                SystemScheduler.INSTANCE, log, store, Runnable::run, 10, (message, cause) -> {}, new Metrics());
+        lists = new ListService(SystemScheduler.INSTANCE, keys, store, 1);
+        log.apply(IntStream.range(0, RECORDS).mapToObj(this::put).toList());
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void when_thereIsMemory_then_aRangeIsReadOnce() {
+        Body.Parts parts = parts(ALL, memory(PLENTY));
+        lists.close(); // each further read fails
+        assertEquals(RECORDS, decode(rest(parts)).getKvsCount());
+    }
+
+    @Test
+    void when_memoryIsShort_andRecordsChange_then_theBytesAreTheSame() {
+        for (RangeRequest request : List.of(
+                ALL,
+                ALL.toBuilder().setLimit(RECORDS - 30).setRevision(RECORDS).build(),
+                ALL.toBuilder()
+                        .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                        .setMinCreateRevision(9)
+                        .build())) {
+            List<Body.Parts> answers = IntStream.of(PLENTY, SOME, 0)
+                    .mapToObj(bytes -> parts(request, memory(bytes)))
+                    .toList();
+            log.apply(List.of(put(0), put(RECORDS / 2), put(RECORDS - 1)));
+            byte[] once = rest(answers.get(0));
+            assertEquals(RECORDS, decode(once).getCount());
+            assertArrayEquals(once, rest(answers.get(1)));
+            assertArrayEquals(once, rest(answers.get(2)));
+        }
+    }
+
+    @Test
+    void when_aPartIsForgotten_then_itIsMadeAgainWithTheSameBytes() {
+        byte[] expected = rest(parts(ALL, memory(PLENTY)));
+        for (int forgotten = 0; forgotten * Body.Parts.BYTES < expected.length; forgotten++) {
+            Body.Parts parts = parts(ALL, memory(PLENTY));
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            for (int i = 0; i < forgotten; i++) {
+                all.writeBytes(parts.next());
+            }
+            byte[] first = parts.next();
+            assertTrue(parts.back());
+            assertArrayEquals(first, parts.next());
+            all.writeBytes(first);
+            all.writeBytes(rest(parts));
+            assertArrayEquals(expected, all.toByteArray());
+        }
+    }
+
+    @Test
+    void when_clientsReadNothingOrLeave_then_othersGetTheirMemory() {
+        PartMemory memory = memory(PLENTY);
+        Body.Parts quiet = parts(ALL, memory);
+        quiet.next();
+        quiet.back();
+        parts(ALL, memory).close();
+        Body.Parts other = parts(ALL, memory);
+        lists.close();
+        assertEquals(RECORDS, decode(rest(other)).getKvsCount());
+        assertThrows(FailureException.class, quiet::next, "it has to read again");
+    }
+
+    /** The node sees every third page, as etcd's client asks three nodes in turn. */
+    @Test
+    void when_pagesOfAnEarlierRevisionAreLeftOut_then_theCountsAreOfThatRevision() {
+        long revision = store.revision();
+        List<Command> changes = new ArrayList<>(List.of(put(RECORDS), put(15), put(RECORDS - 2)));
+        IntStream.of(25, 26, 150).forEach(i -> changes.add(new Command.Delete(key(i).toByteArray(), Condition.ALWAYS)));
+        changes.add(put(26));
+        log.apply(changes);
+        for (int from : new int[] {0, 30, 40, 70, 20, 190}) {
+            RangeResponse page = page(from, revision);
+            assertEquals(RECORDS - from, page.getCount());
+            assertEquals(from < 190, page.getMore());
+            assertEquals(key(from + 9), page.getKvs(9).getKey());
+        }
+        assertEquals(RECORDS - 30, page(30, store.revision()).getCount(), "one more, and one less");
+        assertEquals(RECORDS - 160 + 1, page(160, store.revision()).getCount());
+    }
+
+    private RangeResponse page(int from, long revision) {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(key(from))
+                .setLimit(10)
+                .setRevision(revision)
+                .build();
+        return decode(((Body.WithTrailers) answer(request, memory(0))).bytes());
+    }
+
+    private Body.Parts parts(RangeRequest request, PartMemory memory) {
+        return ((Body.InParts) answer(request, memory)).parts();
+    }
+
+    private Body answer(RangeRequest request, PartMemory memory) {
+        term = 0;
+        LongRange.Context context = new LongRange.Context(lists.parts(), memory, this::header, TIMEOUT);
+        return lists.read(
+                        new KeyRange(request.getKey().toByteArray(), null),
+                        RangeFilters.of(request),
+                        new ReadOptions(Consistency.STALE, null, 0, request.getRevision(), TIMEOUT),
+                        Runnable::run,
+                        reader -> LongRange.read(reader, context))
+                .thenCompose(RangeAnswer::overGrpc)
+                .join()
+                .body();
+    }
+
+    private ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setRevision(revision)
+                .setRaftTerm(++term)
+                .build();
+    }
+
+    private static PartMemory memory(int bytes) {
+        return new PartMemory(SystemScheduler.INSTANCE, bytes);
+    }
+
+    private static byte[] rest(Body.Parts parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        try (parts) {
+            for (byte[] part = parts.next(); part != null; part = parts.next()) {
+                all.writeBytes(part);
+            }
+        }
+        return all.toByteArray();
+    }
+
+    private static RangeResponse decode(byte[] body) {
+        return GrpcMessages.decode(body, RangeResponse.getDefaultInstance(), null, body.length);
+    }
+
+    private Command put(int number) {
+        byte[] value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        return new Command.Put(key(number).toByteArray(), value, "", Condition.ALWAYS);
+    }
+
+    private static ByteString key(int number) {
+        return ByteString.copyFrom(new byte[] {'k', (byte) number});
+    }
+}
