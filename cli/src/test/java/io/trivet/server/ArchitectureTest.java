@@ -98,7 +98,7 @@ class ArchitectureTest {
     void when_undertowIsUsed_then_itIsInTheHttpPackagesOrForItsConnections() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.trivet.server.http..")
+                .resideOutsideOfPackages("io.trivet.server.http..", "io.trivet.server.cli.training") // for HPACK
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.undertow..")

@@ -5,6 +5,7 @@ import io.trivet.client.http.Transport;
 import io.trivet.server.ExitCode;
 import io.trivet.server.FatalExit;
 import io.trivet.server.Node;
+import io.trivet.server.cli.training.Load;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -30,17 +31,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * {@code trivet training-run}: starts three nodes in this process, on free ports of the loopback interface. They form a
- * cluster, answer a few requests and commands, and stop. Only the build uses this: the JVM archives the classes that were loaded
- * (class data sharing, JEP 350), and {@code bin/trivet} starts a node from them.
+ * cluster, serve a {@link Load} and a few commands, and stop. The build uses this: the JVM archives the classes that were loaded
+ * (JEP 350), and from JDK 25 on the profiles of their methods (JEP 515). {@code bin/trivet} starts a node from that archive. As the
+ * nodes share one JVM, it learns the work of a leader and that of a follower.
  */
-@Command(name = "training-run", hidden = true, description = "For the build: loads the classes that a node uses.")
+@Command(name = "training-run", hidden = true, description = "For the build: shows the JVM what a node does.")
 final class TrainingCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+
+    @Option(names = "--seconds", description = "how long the nodes are under load")
+    private int seconds;
 
     @Override
     public Integer call() throws Exception {
@@ -57,9 +63,11 @@ final class TrainingCommand implements Callable<Integer> {
     private void run(List<NodeConfig> configs) throws Exception {
         List<Node> nodes = start(configs);
         try {
-            for (NodeConfig config : configs) {
-                useAll(URI.create("http://" + config.http().listen()));
-            }
+            List<URI> addresses = configs.stream()
+                    .map(config -> URI.create("http://" + config.http().listen()))
+                    .toList();
+            new Load(addresses).run(Duration.ofSeconds(seconds));
+            useClient(addresses.get(0));
             String node = configs.get(0).http().listen().toString();
             PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
             Main.run(nowhere, nowhere, "status", "--endpoint", node); // the tools start more quickly too
@@ -131,17 +139,10 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    private static void useAll(URI node) throws Exception {
+    /** Loads the classes of the client, which the tools use, and those for a backup. */
+    private static void useClient(URI node) throws Exception {
         try (Transport transport = new Transport(List.of(node), null, PATIENCE, () -> "", true, false)) {
-            String key = "/v1/kv/training";
-            use("PUT", transport, key, "some text");
-            use("POST", transport, "/set", "{\"key\":\"training\",\"value\":\"some text\"}");
-            use("GET", transport, "/get?key=training", "");
-            use("GET", transport, key, "");
-            use("GET", transport, key + "?consistency=stale", "");
-            use("DELETE", transport, "/v1/kv/other", "");
-            use("GET", transport, "/readyz", "");
-            use("GET", transport, "/metrics", "");
+            use("PUT", transport, "/v1/kv/training", "some text");
             use("GET", transport, "/v1/snapshot", "");
         }
     }

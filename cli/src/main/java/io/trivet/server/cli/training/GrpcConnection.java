@@ -1,0 +1,216 @@
+package io.trivet.server.cli.training;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.undertow.protocols.http2.HpackEncoder;
+import io.undertow.util.HeaderMap;
+import io.undertow.util.HttpString;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A blocking client of gRPC that sends the frames (RFC 9113) that etcd's client in Go sends. A library would add megabytes to the packages,
+ * and the JVM would learn its code in place of the node's. It ignores the node's windows, which its few short requests never fill. Not thread-safe.
+ */
+final class GrpcConnection implements Closeable {
+    /** A request is sent in one frame. */
+    static final int MAX_REQUEST_BYTES = 16_000;
+
+    private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int DATA = 0x0;
+    private static final int HEADERS = 0x1;
+    private static final int RST_STREAM = 0x3;
+    private static final int SETTINGS = 0x4;
+    private static final int PING = 0x6;
+    private static final int WINDOW_UPDATE = 0x8;
+    private static final int END_STREAM = 0x1;
+    private static final int ACK = 0x1;
+    private static final int END_HEADERS = 0x4;
+    private static final short INITIAL_WINDOW_SIZE = 0x4;
+
+    /** Shorter than a page of objects, so that some answers have to wait. */
+    private static final int WINDOW_BYTES = 256 << 10;
+
+    private static final int HEADER_TABLE_BYTES = 4096;
+    private static final int MESSAGE_HEADER_BYTES = 5;
+
+    private final URI node;
+    private final Socket socket;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+    private final HpackEncoder encoder = new HpackEncoder(HEADER_TABLE_BYTES);
+
+    /** For each stream, and as 0 for the connection: the bytes that were read since its window was opened. */
+    private final Map<Integer, Integer> consumed = new HashMap<>();
+
+    private int lastStream = -1;
+    private boolean awaitsPing;
+
+    GrpcConnection(URI node) throws IOException {
+        this.node = node;
+        socket = new Socket(node.getHost(), node.getPort());
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(Workload.TIMEOUT_MILLIS);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+        out.write(PREFACE);
+        write(
+                SETTINGS,
+                0,
+                0,
+                ByteBuffer.allocate(6)
+                        .putShort(INITIAL_WINDOW_SIZE)
+                        .putInt(WINDOW_BYTES)
+                        .array());
+        openWindow(0, WINDOW_BYTES);
+    }
+
+    /** Begins a call that lasts as long as the connection, such as a watch. Later calls read its answers, and drop them. */
+    void stream(String method, Message request) throws IOException {
+        begin(method, request, 0);
+        out.flush();
+    }
+
+    /** @param method such as {@code KV/Range} */
+    <M> M call(String method, Message request, Parser<M> type) throws IOException {
+        return call(method, List.of(request), type).get(0);
+    }
+
+    /** Makes several calls at once, and returns their answers in the same order. */
+    <M> List<M> call(String method, List<? extends Message> requests, Parser<M> type) throws IOException {
+        Map<Integer, ByteArrayOutputStream> bodies = new LinkedHashMap<>();
+        for (Message request : requests) {
+            bodies.put(begin(method, request, END_STREAM), new ByteArrayOutputStream());
+        }
+        for (int open = bodies.size(); open > 0; ) {
+            out.flush();
+            open -= readFrame(bodies) ? 1 : 0;
+        }
+        out.flush();
+        List<M> answers = new ArrayList<>();
+        for (ByteArrayOutputStream body : bodies.values()) {
+            if (body.size() < MESSAGE_HEADER_BYTES) {
+                throw new IOException(node + " has refused " + method);
+            }
+            answers.add(type.parseFrom(body.toByteArray(), MESSAGE_HEADER_BYTES, body.size() - MESSAGE_HEADER_BYTES));
+        }
+        return answers;
+    }
+
+    private int begin(String method, Message request, int flags) throws IOException {
+        HeaderMap headers = new HeaderMap()
+                .put(new HttpString(":method"), "POST")
+                .put(new HttpString(":scheme"), "http")
+                .put(new HttpString(":path"), "/etcdserverpb." + method)
+                .put(new HttpString(":authority"), node.getAuthority())
+                .put(new HttpString("content-type"), "application/grpc")
+                .put(new HttpString("user-agent"), "trivet-training")
+                .put(new HttpString("te"), "trailers")
+                .put(new HttpString("client-api-version"), "3.5.5");
+        if (flags != END_STREAM) {
+            headers.put(new HttpString("hasleader"), "true");
+        } else if (ThreadLocalRandom.current().nextInt(8) > 0) {
+            int micros = ThreadLocalRandom.current().nextInt(33_000_000, 34_000_000);
+            headers.put(new HttpString("grpc-timeout"), micros + "u");
+        }
+        ByteBuffer block = ByteBuffer.allocate(HEADER_TABLE_BYTES);
+        encoder.encode(headers, block);
+        lastStream += 2;
+        write(HEADERS, END_HEADERS, lastStream, Arrays.copyOf(block.array(), block.position()));
+        if (ThreadLocalRandom.current().nextInt(8) == 0) {
+            out.flush(); // a body may come later than its headers
+        }
+        byte[] message = request.toByteArray();
+        ByteBuffer data = ByteBuffer.allocate(MESSAGE_HEADER_BYTES + message.length);
+        write(
+                DATA,
+                flags,
+                lastStream,
+                data.put((byte) 0).putInt(message.length).put(message).array());
+        return lastStream;
+    }
+
+    /** Returns whether the frame has ended one of these calls. */
+    private boolean readFrame(Map<Integer, ByteArrayOutputStream> bodies) throws IOException {
+        int length = (in.readUnsignedShort() << Byte.SIZE) | in.readUnsignedByte();
+        int type = in.readUnsignedByte();
+        int flags = in.readUnsignedByte();
+        int stream = in.readInt();
+        byte[] payload = in.readNBytes(length);
+        ByteArrayOutputStream body = bodies.get(stream);
+        if (type == DATA) {
+            if (body != null) {
+                body.writeBytes(payload);
+            }
+            consume(0, length);
+            consume(stream, length);
+            ping();
+        } else if (type == PING) {
+            awaitsPing = false;
+        } else if (type == SETTINGS && flags != ACK) {
+            write(SETTINGS, ACK, 0, new byte[0]);
+        }
+        boolean isEnd = type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0);
+        if (isEnd) {
+            consumed.remove(stream);
+        }
+        return isEnd && body != null;
+    }
+
+    private void consume(int stream, int bytes) throws IOException {
+        int all = consumed.merge(stream, bytes, Integer::sum);
+        if (all >= WINDOW_BYTES / 4) {
+            openWindow(stream, all);
+        }
+    }
+
+    /** Go's client measures the connection with a ping when data comes, unless one is under way. */
+    private void ping() throws IOException {
+        if (!awaitsPing) {
+            awaitsPing = true;
+            openWindow(0, consumed.getOrDefault(0, 0));
+            write(PING, 0, 0, new byte[Long.BYTES]);
+        }
+    }
+
+    private void openWindow(int stream, int bytes) throws IOException {
+        consumed.remove(stream);
+        if (bytes > 0) {
+            write(
+                    WINDOW_UPDATE,
+                    0,
+                    stream,
+                    ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
+        }
+    }
+
+    private void write(int type, int flags, int stream, byte[] payload) throws IOException {
+        out.writeByte(payload.length >> Short.SIZE);
+        out.writeShort(payload.length);
+        out.writeByte(type);
+        out.writeByte(flags);
+        out.writeInt(stream);
+        out.write(payload);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,83 @@
+package io.trivet.server.cli.training;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Runs the workloads on a cluster: in turn one client alone and several at once, as a node takes other branches when it batches requests. */
+public final class Load {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final int CLIENTS_PER_WORKLOAD = 3;
+
+    /** A lone client mostly waits, so it gets the smaller part of the time. */
+    private static final int ROUNDS_AT_ONCE = 3;
+
+    private final List<URI> nodes;
+    private final AtomicInteger passes = new AtomicInteger();
+
+    public Load(List<URI> nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Runs for about this time, but each workload at least once. */
+    public void run(Duration time) throws IOException, InterruptedException, ExecutionException {
+        long end = System.nanoTime() + time.toNanos();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            do {
+                for (Workload workload : workloads()) {
+                    pass(workload);
+                }
+                for (int i = 0; i < ROUNDS_AT_ONCE && System.nanoTime() - end < 0; i++) {
+                    passAtOnce(threads);
+                }
+            } while (System.nanoTime() - end < 0);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    List<Workload> workloads() {
+        return List.of(new KubernetesWorkload(nodes), new HttpWorkload(nodes));
+    }
+
+    private void passAtOnce(ExecutorService threads) throws InterruptedException, ExecutionException {
+        List<Callable<Workload>> clients = new ArrayList<>();
+        for (int i = 0; i < CLIENTS_PER_WORKLOAD; i++) {
+            for (Workload workload : workloads()) {
+                clients.add(() -> {
+                    pass(workload);
+                    return workload;
+                });
+            }
+        }
+        for (Future<?> client : threads.invokeAll(clients)) {
+            client.get();
+        }
+    }
+
+    /** Begins again until a pass succeeds: on a slow machine there may be an election at any moment. */
+    private void pass(Workload workload) throws IOException, InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                workload.pass("pass" + passes.incrementAndGet() + "/");
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - end > 0) {
+                    throw e;
+                }
+                Thread.sleep(RETRY_INTERVAL.toMillis());
+            }
+        }
+    }
+}
