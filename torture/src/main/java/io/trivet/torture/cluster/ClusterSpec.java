@@ -29,7 +29,8 @@ public record ClusterSpec(
 
     private static final String ROOT_TOKEN = "root-token-of-a-cluster-for-tests";
     private static final String SMALL_HEAP = "-Xmx256m";
-    private static final String QUICK_START = " -XX:TieredStopAtLevel=1";
+    private static final String QUICK_START =
+            " -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
     /**
      * A cluster on the loopback interface, with an election timeout of one second and a heap of 256 MiB for each node.

@@ -8,10 +8,12 @@ import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -80,7 +82,6 @@ class LauncherIT {
         assertEquals(0, count(environment, "bin/snapshot", "-XX:TieredStopAtLevel=1"));
     }
 
-    /** The script sees made-up files in place of the kernel's, in a namespace of its own. */
     @EnabledOnOs(OS.LINUX)
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -95,29 +96,67 @@ class LauncherIT {
             """)
     void when_aCgroupLimitsMemory_then_theHeapIsHalfOfIt(String groups, String limits, int heap, @TempDir Path kernel)
             throws IOException {
-        List<String> unshare = List.of("unshare", "--map-root-user", "--mount", "bash", "-c");
-        String mounts = "mount --bind \"$0/cgroup\" /sys/fs/cgroup && mount --bind \"$0/groups\" /proc/$$/cgroup";
-        Files.createDirectories(kernel.resolve("cgroup"));
-        Files.writeString(kernel.resolve("groups"), groups.replace(',', '\n') + "\n");
+        Map<String, String> files = new HashMap<>();
         for (String limit : limits.split(",", -1)) {
-            Path file = kernel.resolve("cgroup").resolve(limit.substring(0, limit.indexOf('=')));
             String value = limit.substring(limit.indexOf('=') + 1); // MiB, unless it ends with B
-            Files.createDirectories(file.getParent());
-            Files.writeString(
-                    file, (value.matches("[0-9]+") ? Long.parseLong(value) << 20 : value.replace("B", "")) + "\n");
+            files.put(
+                    limit.substring(0, limit.indexOf('=')),
+                    value.matches("[0-9]+") ? Long.toString(Long.parseLong(value) << 20) : value.replace("B", ""));
         }
-        List<String> command = new ArrayList<>(unshare);
-        command.addAll(List.of(mounts + " && echo mounted && exec \"$1\" --version", kernel.toString()));
-        command.add(checkout.root().resolve("bin/trivet").toString());
-        Tool tool = Tool.run(Checkout.LIMIT, checkout.environment(), command);
-        assumeTrue(tool.output().startsWith("mounted"), "this user cannot have a namespace for mounts");
         assertEquals(
                 List.of("-Xmx" + heap + "m"),
-                tool.checked()
-                        .output()
-                        .lines()
+                optionsOfNode(kernel, groups, files).stream()
                         .filter(line -> line.startsWith("-Xmx"))
                         .toList());
+    }
+
+    /** The compilers would use up the quota, and heartbeats would be late. */
+    @EnabledOnOs(OS.LINUX)
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0::/ | memory.max=max | true
+            0::/team/trivet | team/trivet/cpu.max=max 100000,other/cpu.max=5000 100000 | true
+            0::/team/trivet | team/trivet/cpu.max=100000 100000 | true
+            0::/team/trivet | team/trivet/cpu.max=99000 100000 | false
+            0::/team/trivet | team/cpu.max=50000 100000,team/trivet/cpu.max=400000 100000 | false
+            5:cpu:/trivet,4:cpuset:/other | cpu/trivet/cpu.cfs_quota_us=-1,cpu/trivet/cpu.cfs_period_us=100000 | true
+            5:cpu:/trivet,4:cpuset:/other | cpu/trivet/cpu.cfs_quota_us=50000,cpu/trivet/cpu.cfs_period_us=10000 | true
+            5:cpu:/trivet,4:cpuset:/other | cpu/trivet/cpu.cfs_quota_us=50000,cpu/trivet/cpu.cfs_period_us=100000 | false
+            """)
+    void when_aCgroupGivesLessThanACore_then_aNodeDoesNotCompileAtItsStart(
+            String groups, String limits, boolean compiles, @TempDir Path kernel) throws IOException {
+        Map<String, String> files = Stream.of(limits.split(",", -1))
+                .map(limit -> limit.split("=", -1))
+                .collect(Collectors.toMap(limit -> limit[0], limit -> limit[1]));
+        List<String> options = optionsOfNode(kernel, groups, files);
+        assertEquals(compiles, options.contains("-XX:+AOTCompileEagerly"), options::toString);
+        assertEquals(!compiles, options.contains("-XX:-AOTReplayTraining"), options::toString);
+    }
+
+    /** What JDK 25 is given for a node. The script sees made-up files in place of the kernel's, in a namespace of its own. */
+    private static List<String> optionsOfNode(Path kernel, String groups, Map<String, String> files)
+            throws IOException {
+        Files.writeString(checkout.root().resolve("cli/target/lib/trivet-server.jsa"), "classes and profiles");
+        Files.createDirectories(kernel.resolve("cgroup"));
+        Files.writeString(kernel.resolve("groups"), groups.replace(',', '\n') + "\n");
+        for (Map.Entry<String, String> limit : files.entrySet()) {
+            Path file = kernel.resolve("cgroup").resolve(limit.getKey());
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, limit.getValue() + "\n");
+        }
+        Path java = Files.createDirectories(kernel.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+        Files.writeString(kernel.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
+        String script = "mount --bind \"$0/cgroup\" /sys/fs/cgroup && mount --bind \"$0/groups\" /proc/$$/cgroup"
+                + " && echo mounted && JAVA_HOME=$0 exec \"$1\" server";
+        String launcher = checkout.root().resolve("bin/trivet").toString();
+        Tool tool = Tool.run(
+                Checkout.LIMIT,
+                checkout.environment(),
+                List.of("unshare", "--map-root-user", "--mount", "bash", "-c", script, kernel.toString(), launcher));
+        assumeTrue(tool.output().startsWith("mounted"), "this user cannot have a namespace for mounts");
+        return tool.checked().output().lines().toList();
     }
 
     /** As after ssh, which brings the locale of another machine. */
