@@ -72,6 +72,11 @@ final class Comparison {
                     (all - own) * 1e6 / answered,
                     resident);
         }
+
+        /** How many processors the generator kept busy. */
+        double generatorProcessors() {
+            return throughput * generatorMicros / 1e6;
+        }
     }
 
     /** Adds a round: figures by system and interface, such as {@code etcd, gRPC}. */

@@ -17,6 +17,9 @@ final class Table {
     private static final String COUNT = "%,.0f";
     private static final String RATIO = "%.2f";
 
+    /** In processors. From here on, answers often wait for the generator. */
+    private static final double BUSY_GENERATOR = 0.5;
+
     private final Formatter text = new Formatter(Locale.ROOT);
 
     private Table() {}
@@ -45,6 +48,13 @@ final class Table {
                         median(comparison, name, Figures::generatorMicros),
                         median(comparison, name, Figures::serverMicros),
                         median(comparison, name, Figures::residentMib)));
+        comparison.spreads(Figures::generatorProcessors).forEach((name, processors) -> {
+            if (processors.median() >= BUSY_GENERATOR) {
+                text.format(
+                        "  the generator limits the figures of %s: it has one thread, and took %.0f %% of a processor%n",
+                        name, 100 * processors.median());
+            }
+        });
     }
 
     /** Ratios of figures from the same round. */
