@@ -78,6 +78,10 @@ public final class RangeReader implements AutoCloseable {
             this.isEnd = isEnd;
         }
 
+        public boolean isStart() {
+            return read == 0 && !isEnd;
+        }
+
         public boolean isEnd() {
             return isEnd;
         }
@@ -113,7 +117,8 @@ public final class RangeReader implements AutoCloseable {
      * @throws FailureException when the revision cannot be read, or too much would have to be sorted
      */
     public Part next(long bytes) {
-        if (newest == 0 && revision > 0 && filter.isPage()) {
+        boolean hasReadNothing = newest == 0;
+        if (hasReadNothing && revision > 0 && filter.isPage()) {
             known = countByEarlierPage();
         }
         boolean isFirst = read == 0;
@@ -202,7 +207,7 @@ public final class RangeReader implements AutoCloseable {
     /** Goes on from another place, at the same moment and without a deadline. Parts of the same size have the same records as before. */
     public void goTo(Position position) {
         deadline = null;
-        known = hasEnded() ? (Long) count() : known;
+        known = hasEnded() ? (Long) count() : known; // so that the records behind the limit are counted only once
         filtered = new FilteredRecords(position.filtered);
         rest = position.rest;
         read = position.read;

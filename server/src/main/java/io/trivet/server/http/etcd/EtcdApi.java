@@ -56,7 +56,7 @@ public final class EtcdApi {
                 new AnswerLimits(
                         services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()),
                 metrics);
-        new KvCalls(services, writes, headers, config.limits()).addTo(methods, config.limits());
+        new KvCalls(services, writes, headers, config).addTo(methods, config.limits());
         new WatchCalls(services, headers, config.raft().maxStalenessForEtcdWatches()).addTo(methods, config.limits());
         new LeaseCalls(services, writes, headers).addTo(methods);
         KeyQueue queue = new KeyQueue(services, writes);

@@ -10,6 +10,7 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
@@ -42,9 +43,6 @@ import java.util.function.BiFunction;
 final class KvCalls {
     static final String CONTENT_TYPE = "application/octet-stream";
 
-    /** For the parts that all long ranges keep between reading and sending. It is memory of their own, so no other answer waits for it. */
-    private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
     private final KeyValueService keys;
     private final ListService lists;
     private final EtcdWrites writes;
@@ -52,14 +50,19 @@ final class KvCalls {
     private final AnswerHeaders headers;
     private final LongRange.Context longRanges;
 
-    KvCalls(Services services, EtcdWrites writes, AnswerHeaders headers, Limits limits) {
+    KvCalls(Services services, EtcdWrites writes, AnswerHeaders headers, NodeConfig config) {
         this.keys = services.keys();
         this.lists = services.lists();
         this.writes = writes;
         this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
-        PartMemory kept = new PartMemory(services.scheduler(), Math.min(limits.maxInflightBytes(), MAX_KEPT_BYTES));
-        this.longRanges = new LongRange.Context(lists.parts(), kept, headers::at, limits.maxTimeout());
+        long limit = Math.min(
+                config.limits().maxInflightBytes(),
+                PartMemory.limit(
+                        Runtime.getRuntime().maxMemory(), config.storage().rowCacheBytes()));
+        PartMemory kept = new PartMemory(services.scheduler(), limit);
+        this.longRanges = new LongRange.Context(
+                lists.parts(), kept, headers::at, config.limits().maxTimeout());
     }
 
     void addTo(EtcdMethods methods, Limits limits) {

@@ -171,11 +171,10 @@ final class LongRange implements RangeAnswer {
     private final class Parts implements Body.Parts {
         private final Function<Part, byte[]> encoding;
         private final UnaryOperator<byte[]> beginning;
-        private final Position start = reader.start();
-        private Position position = start;
+        private Position position = reader.start();
 
         /** Where the last part began. */
-        private Position before = start;
+        private Position before = position;
 
         /** @param beginning changes the first part */
         Parts(Function<Part, byte[]> encoding, UnaryOperator<byte[]> beginning) {
@@ -196,7 +195,7 @@ final class LongRange implements RangeAnswer {
             }
             before = position;
             position = next.behind();
-            return before.equals(start) ? beginning.apply(next.bytes()) : next.bytes();
+            return before.isStart() ? beginning.apply(next.bytes()) : next.bytes();
         }
 
         /** The client reads nothing, so the kept parts go too. */
