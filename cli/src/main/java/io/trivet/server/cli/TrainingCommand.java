@@ -66,6 +66,9 @@ final class TrainingCommand implements Callable<Integer> {
             List<URI> addresses = configs.stream()
                     .map(config -> URI.create("http://" + config.http().listen()))
                     .toList();
+            for (URI address : addresses) {
+                awaitReady(address);
+            }
             new Load(addresses).run(Duration.ofSeconds(seconds));
             useClient(addresses.get(0));
             String node = configs.get(0).http().listen().toString();
@@ -139,9 +142,19 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
+    private static void awaitReady(URI node) throws Exception {
+        try (Transport transport = transport(node)) {
+            use("GET", transport, "/readyz", "");
+        }
+    }
+
+    private static Transport transport(URI node) {
+        return new Transport(List.of(node), null, PATIENCE, () -> "", true, false);
+    }
+
     /** Loads the classes of the client, which the tools use, and those for a backup. */
     private static void useClient(URI node) throws Exception {
-        try (Transport transport = new Transport(List.of(node), null, PATIENCE, () -> "", true, false)) {
+        try (Transport transport = transport(node)) {
             use("PUT", transport, "/v1/kv/training", "some text");
             use("GET", transport, "/v1/snapshot", "");
         }

@@ -17,9 +17,6 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class HttpWorkload implements Workload {
     private static final int KEYS = 30;
-    private static final String TRANSACTION = """
-            {"compare": [{"key": "%1$s", "exists": true}],
-             "then": [{"op": "put", "key": "%1$s", "value": "%2$s"}], "else": [{"op": "get", "key": "%1$s"}]}""";
 
     private final List<URI> nodes;
     private int requests;
@@ -55,11 +52,18 @@ final class HttpWorkload implements Workload {
         if (number % 3 == 0) {
             ask(412, "PUT", path, value(), "If-Match", etag);
             ask(200, "GET", path + "?consistency=stale", "");
-            ask(200, "POST", "/v1/txn", String.format(Locale.ROOT, TRANSACTION, key, value()));
+            ask(200, "POST", "/v1/txn", transaction(key));
             ask(204, "PUT", path, value(), "Kv-Ttl", "1h");
             ask(204, "DELETE", path, "");
             ask(404, "GET", path, "");
         }
+    }
+
+    private static String transaction(String key) {
+        return String.format(Locale.ROOT, """
+                {"compare": [{"key": "%1$s", "exists": true}],
+                 "then": [{"op": "put", "key": "%1$s", "value": "%2$s"}],
+                 "else": [{"op": "get", "key": "%1$s"}]}""", key, value());
     }
 
     private static String value() {

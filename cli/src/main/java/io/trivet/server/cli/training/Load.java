@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs the workloads on a cluster: in turn one client alone and several at once, as a node takes other branches when it batches requests. */
 public final class Load {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final int MAX_ATTEMPTS = 10;
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final int CLIENTS_PER_WORKLOAD = 3;
 
     /** A lone client mostly waits, so it gets the smaller part of the time. */
@@ -65,15 +65,14 @@ public final class Load {
         }
     }
 
-    /** Begins again until a pass succeeds: on a slow machine there may be an election at any moment. */
+    /** Begins again when a pass fails: on a slow machine there may be an election at any moment. */
     private void pass(Workload workload) throws IOException, InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 workload.pass("pass" + passes.incrementAndGet() + "/");
                 return;
             } catch (IOException e) {
-                if (System.nanoTime() - end > 0) {
+                if (attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
                 Thread.sleep(RETRY_INTERVAL.toMillis());
