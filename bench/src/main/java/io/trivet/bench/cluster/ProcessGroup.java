@@ -7,11 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A group of named processes. Closing it kills them all; so does the end of this JVM. Used by one thread. */
 public final class ProcessGroup implements AutoCloseable {
 
-    private final Map<String, Process> processes = new LinkedHashMap<>();
+    /** Concurrent, as the end of the JVM may come while the group is closed. */
+    private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
+
     private final Thread shutdownHook;
 
     /**
