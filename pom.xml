@@ -427,7 +427,7 @@
             </properties>
             <environmentVariables>
               <!-- Programs that live for seconds compile quickly rather than well. -->
-              <TRIVET_JAVA_OPTS>-XX:TieredStopAtLevel=1</TRIVET_JAVA_OPTS>
+              <TRIVET_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</TRIVET_JAVA_OPTS>
               <TRIVET_TORTURE_OPTS>-XX:TieredStopAtLevel=1</TRIVET_TORTURE_OPTS>
               <TRIVET_BENCH_OPTS>-XX:TieredStopAtLevel=1</TRIVET_BENCH_OPTS>
             </environmentVariables>

@@ -29,6 +29,8 @@ public record ClusterSpec(
 
     private static final String ROOT_TOKEN = "root-token-of-a-cluster-for-tests";
     private static final String SMALL_HEAP = "-Xmx256m";
+
+    /** The launchers of earlier releases do not unlock the last option. */
     private static final String QUICK_START =
             " -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 

@@ -1,6 +1,7 @@
 package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -136,7 +137,6 @@ class LauncherIT {
     /** What JDK 25 is given for a node. The script sees made-up files in place of the kernel's, in a namespace of its own. */
     private static List<String> optionsOfNode(Path kernel, String groups, Map<String, String> files)
             throws IOException {
-        Files.writeString(checkout.root().resolve("cli/target/lib/trivet-server.jsa"), "classes and profiles");
         Files.createDirectories(kernel.resolve("cgroup"));
         Files.writeString(kernel.resolve("groups"), groups.replace(',', '\n') + "\n");
         for (Map.Entry<String, String> limit : files.entrySet()) {
@@ -157,6 +157,15 @@ class LauncherIT {
                 List.of("unshare", "--map-root-user", "--mount", "bash", "-c", script, kernel.toString(), launcher));
         assumeTrue(tool.output().startsWith("mounted"), "this user cannot have a namespace for mounts");
         return tool.checked().output().lines().toList();
+    }
+
+    /** A training run that fails leaves an empty archive, in place of a good one. */
+    @Test
+    void when_theTimeForTrainingIsNoNumber_then_nothingIsTrained() {
+        Tool tool = checkout.run(Map.of("TRIVET_TRAINING_SECONDS", "2m"), "bin/trivet", "training-run");
+        assertEquals("trivet: TRIVET_TRAINING_SECONDS is '2m', not a number of seconds such as 120\n", tool.messages());
+        assertEquals(2, tool.exitCode());
+        assertFalse(Files.exists(checkout.root().resolve("cli/target/lib/trivet-server.jsa")));
     }
 
     /** As after ssh, which brings the locale of another machine. */
