@@ -74,6 +74,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private static int run(NodeConfig config) {
+        HeapGrowth.limit();
         FatalExit end = new FatalExit();
         AtomicReference<@Nullable Node> node = new AtomicReference<>();
         Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
