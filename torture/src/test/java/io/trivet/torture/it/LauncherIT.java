@@ -149,7 +149,7 @@ class LauncherIT {
         assertTrue(java.toFile().setExecutable(true));
         Files.writeString(kernel.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         String script = "mount --bind \"$0/cgroup\" /sys/fs/cgroup && mount --bind \"$0/groups\" /proc/$$/cgroup"
-                + " && echo mounted && JAVA_HOME=$0 exec \"$1\" server";
+                + " && echo mounted && JAVA_HOME=$0 TRIVET_JAVA_OPTS= exec \"$1\" server";
         String launcher = checkout.root().resolve("bin/trivet").toString();
         Tool tool = Tool.run(
                 Checkout.LIMIT,
