@@ -163,7 +163,7 @@ class LauncherIT {
     @Test
     void when_theTimeForTrainingIsNoNumber_then_nothingIsTrained() {
         Tool tool = checkout.run(Map.of("TRIVET_TRAINING_SECONDS", "2m"), "bin/trivet", "training-run");
-        assertEquals("trivet: TRIVET_TRAINING_SECONDS is '2m', not a number of seconds such as 120\n", tool.messages());
+        assertEquals("trivet: TRIVET_TRAINING_SECONDS is '2m', not a number from 0 to 99999\n", tool.messages());
         assertEquals(2, tool.exitCode());
         assertFalse(Files.exists(checkout.root().resolve("cli/target/lib/trivet-server.jsa")));
     }
