@@ -2,6 +2,7 @@ package io.trivet.server.cli.training;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.undertow.protocols.http2.HpackEncoder;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.HttpString;
@@ -48,7 +49,6 @@ final class GrpcConnection implements Closeable {
     private static final int WINDOW_BYTES = 256 << 10;
 
     private static final int HEADER_TABLE_BYTES = 4096;
-    private static final int MESSAGE_HEADER_BYTES = 5;
 
     private final URI node;
     private final Socket socket;
@@ -105,10 +105,11 @@ final class GrpcConnection implements Closeable {
         out.flush();
         List<M> answers = new ArrayList<>();
         for (ByteArrayOutputStream body : bodies.values()) {
-            if (body.size() < MESSAGE_HEADER_BYTES) {
+            if (body.size() < GrpcMessages.HEADER_BYTES) {
                 throw new IOException(node + " has refused " + method);
             }
-            answers.add(type.parseFrom(body.toByteArray(), MESSAGE_HEADER_BYTES, body.size() - MESSAGE_HEADER_BYTES));
+            answers.add(type.parseFrom(
+                    body.toByteArray(), GrpcMessages.HEADER_BYTES, body.size() - GrpcMessages.HEADER_BYTES));
         }
         return answers;
     }
@@ -136,13 +137,7 @@ final class GrpcConnection implements Closeable {
         if (ThreadLocalRandom.current().nextInt(8) == 0) {
             out.flush(); // a body may come later than its headers
         }
-        byte[] message = request.toByteArray();
-        ByteBuffer data = ByteBuffer.allocate(MESSAGE_HEADER_BYTES + message.length);
-        write(
-                DATA,
-                flags,
-                lastStream,
-                data.put((byte) 0).putInt(message.length).put(message).array());
+        write(DATA, flags, lastStream, GrpcMessages.encode(request));
         return lastStream;
     }
 

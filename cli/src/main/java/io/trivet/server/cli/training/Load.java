@@ -46,7 +46,7 @@ public final class Load {
         }
     }
 
-    List<Workload> workloads() {
+    private List<Workload> workloads() {
         return List.of(new KubernetesWorkload(nodes), new HttpWorkload(nodes));
     }
 
