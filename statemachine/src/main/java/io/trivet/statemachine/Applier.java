@@ -136,12 +136,14 @@ final class Applier {
 
     private List<Outcome> applyEntry(Entry entry, Proposal proposal, ApplyBatch pending) {
         List<Write> writes = proposal.writes();
-        if (hasRange(writes.get(0).command()) && !pending.isWritten()) {
-            pending.write(); // it reads what is in the database
+        if (readsDatabase(writes.get(0).command()) && !pending.isWritten()) {
+            pending.write();
         }
         pending.begin(proposal, entry.term());
         if (writes.get(0).command() instanceof Command.Compact compact) {
             return List.of(compact(entry, compact, pending));
+        } else if (writes.get(0).command() instanceof Command.TakeOver takeOver) {
+            return List.of(takeOver(entry, takeOver, pending));
         }
         List<Outcome> outcomes = new ArrayList<>(writes.size());
         for (int i = 0; i < writes.size(); i += LOOKED_UP_AT_ONCE) {
@@ -261,9 +263,10 @@ final class Applier {
         throw new AssertionError(command);
     }
 
-    private static boolean hasRange(Command command) {
+    private static boolean readsDatabase(Command command) {
         return command instanceof Command.EndLease
                 || command instanceof Command.Expire
+                || command instanceof Command.TakeOver
                 || (command instanceof Command.Transaction transaction && transaction.hasRange());
     }
 
@@ -338,5 +341,23 @@ final class Applier {
             pending.compacted(goal);
         }
         return new Outcome.Compacted(revision, pending.state().compactedRevision());
+    }
+
+    /** Everything before it is written already. It is one batch, so a crash leaves all of it or nothing. */
+    private Outcome takeOver(Entry entry, Command.TakeOver takeOver, ApplyBatch pending) {
+        if (pending.level() < Level.FIFTH_RELEASE) {
+            pending.raiseLevel(Level.FIFTH_RELEASE);
+        }
+        pending.rebase(takeOver.bump());
+        Membership next = takeOver.membership();
+        pending.changeMembers(new Membership(entry.index(), next.members(), next.removed()));
+        pending.advance(entry.index(), entry.term());
+        // Readers learn that the past is compacted before its rows disappear, as in a compaction.
+        StoreState before = published.state();
+        published.publish(before.withCompactedRevision(before.revision()));
+        pending.flush();
+        pending.write();
+        published.replaced();
+        return new Outcome.MembersChanged(pending.state().revision(), true);
     }
 }

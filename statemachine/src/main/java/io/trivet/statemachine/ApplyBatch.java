@@ -4,6 +4,7 @@ import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.TransactionRun.Visitor;
 import io.trivet.statemachine.accounts.Tokens;
 import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.checkpoint.Rebase;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.KeyRange;
@@ -354,6 +355,11 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         if (raised >= Level.THIRD_RELEASE && state.revision() == 0) {
             nextRevision(0);
         }
+    }
+
+    /** Raises the revision and forgets the past, all of which must be in the database; see {@link #isWritten}. */
+    void rebase(long bump) {
+        state = Rebase.into(batch, state, leases, level, bump);
     }
 
     /** @param keysMore how many keys more the store holds from this revision on */

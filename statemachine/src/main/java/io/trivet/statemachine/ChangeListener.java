@@ -16,6 +16,6 @@ public interface ChangeListener {
         return true;
     }
 
-    /** The store holds another content, in which any key may differ. */
+    /** The store holds another content, in which any key may differ; or a takeover has raised and compacted its revision. */
     void replaced();
 }

@@ -61,6 +61,11 @@ final class PublishedState {
         }
     }
 
+    /** Tells the listeners that the published state does not follow from the changes that they have heard of. */
+    void replaced() {
+        listeners.forEach(ChangeListener::replaced);
+    }
+
     void listen(List<ChangeListener> all) {
         listeners = all;
     }

@@ -96,7 +96,7 @@ public final class Store implements AutoCloseable {
 
     /**
      * Applies committed entries in order. Apply thread. The changes, the applied index and term, the revision and the
-     * clock become visible together; what splits them, between two entries, is a compaction or that they replace a lot.
+     * clock become visible together; what splits them, between two entries, is a compaction, a takeover, or that they replace a lot.
      *
      * @param entries in ascending order of their indexes, all above {@link #appliedIndex}; gaps are fine. Their buffers
      *     stay as they are and are not kept.
@@ -325,7 +325,7 @@ public final class Store implements AutoCloseable {
             inUse.writeLock().unlock();
         }
         folder.discard();
-        listeners.forEach(ChangeListener::replaced);
+        live.published().replaced();
     }
 
     /** Makes a checkpoint ready to be the live database, once it is sure that it can be opened. */

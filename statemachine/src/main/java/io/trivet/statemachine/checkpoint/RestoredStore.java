@@ -2,7 +2,6 @@ package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Tokens;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -38,17 +37,9 @@ public final class RestoredStore {
         }
         try (Database database = Database.open(directory, options);
                 Batch batch = database.batch()) {
-            StoreState rebased = Meta.open(database).rebased(bump);
-            batch.clear(Family.HISTORY);
-            batch.clear(Family.CHANGES);
+            StoreState state = Meta.open(database);
+            Meta.putState(batch, Rebase.into(batch, state, new Leases(database), Meta.level(database), bump));
             Meta.transfer(batch, clusterId);
-            Meta.putState(batch, rebased);
-            if (Meta.level(database) >= Level.THIRD_RELEASE) {
-                Leases.skipLeases(database, batch);
-            }
-            if (Meta.level(database) >= Level.FOURTH_RELEASE) {
-                Leases.endTerm(database, batch);
-            }
             database.write(batch);
             database.flush();
             database.compact(Family.HISTORY);

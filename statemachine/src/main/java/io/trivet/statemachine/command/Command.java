@@ -662,4 +662,39 @@ public sealed interface Command {
             return false; // the store's format changes with it
         }
     }
+
+    /**
+     * Makes the store that of a new cluster, which the members that are left of the old one form. Raises the level to {@link
+     * Level#FIFTH_RELEASE} as {@link RaiseLevel} does, then raises the revision, compacts up to it, and sets the members. Changes
+     * no record. No leader proposes it: a stopped node appends it to its own log, whatever level its store has.
+     *
+     * @param bump by how much the revision rises, so that the new cluster gives no revision that the old one has given
+     * @param membership what is to be, whichever stands; its index does not matter
+     */
+    record TakeOver(long bump, Membership membership) implements Command {
+        public TakeOver {
+            Valid.counters(bump);
+        }
+
+        static final int KIND = 31;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).counter(bump).bytes(membership.encode());
+        }
+
+        static TakeOver read(ByteReader in) {
+            return new TakeOver(in.counter(), Membership.decode(in.bytes()));
+        }
+
+        @Override
+        public int level() {
+            return Level.FIFTH_RELEASE;
+        }
+
+        @Override
+        public boolean sharesEntry() {
+            return false; // it is written by itself, and the index of the entry becomes that of the membership
+        }
+    }
 }

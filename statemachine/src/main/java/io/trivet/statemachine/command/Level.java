@@ -14,6 +14,7 @@ package io.trivet.statemachine.command;
  *       without any write is at revision 1, transactions can say all that etcd's can, and members can be observers
  *   <li>the fourth release: leases and locks have their whole time again when a leader begins, the changes of a transaction
  *       have the order of its operations, and there are users and roles
+ *   <li>the fifth release: {@link Command.TakeOver}, which raises a store of any level to this one
  * </ol>
  */
 public final class Level {
@@ -35,8 +36,11 @@ public final class Level {
     /** That of the fourth release. */
     public static final int FOURTH_RELEASE = 6;
 
+    /** That of the fifth release. */
+    public static final int FIFTH_RELEASE = 7;
+
     /** That of this build. */
-    public static final int NEWEST = FOURTH_RELEASE;
+    public static final int NEWEST = FIFTH_RELEASE;
 
     private Level() {}
 }

@@ -8,7 +8,7 @@ import java.util.List;
  * reads; golden-bytes tests pin it. Equal proposals have equal bytes. Stateless.
  */
 public final class ProposalCodec {
-    /** The version of all entries in a cluster of level 5 or 6, and of entries with a command that needs one of these. */
+    /** The version of all entries in a cluster of level 5 to 7, and of entries with a command that needs one of these. */
     private static final int THIRD_RELEASE = 6;
 
     /** The newest version: older builds ask to be upgraded. */
@@ -84,7 +84,7 @@ public final class ProposalCodec {
             case Level.TRANSACTIONS -> TRANSACTIONS;
             case Level.EXPIRY -> TIMED;
             case Level.TOKENS -> TOKENS;
-            case Level.THIRD_RELEASE, Level.FOURTH_RELEASE -> THIRD_RELEASE;
+            case Level.THIRD_RELEASE, Level.FOURTH_RELEASE, Level.FIFTH_RELEASE -> THIRD_RELEASE;
             default -> VERSION;
         };
     }
@@ -173,6 +173,7 @@ public final class ProposalCodec {
             case Command.ChangeMembers.KIND -> Command.ChangeMembers.read(in);
             case Command.ChangeMembers.KIND_WITH_OBSERVERS -> Command.ChangeMembers.readWithObservers(in);
             case Command.RaiseLevel.KIND -> Command.RaiseLevel.read(in);
+            case Command.TakeOver.KIND -> Command.TakeOver.read(in);
             default -> throw in.malformed("a command of kind " + kind);
         };
     }

@@ -23,7 +23,7 @@ public final class Leases {
     /** An id has the time of the store's clock before these bits, so that a cluster restored from a backup does not give it again. */
     private static final int ID_BITS = 10;
 
-    /** More leases than a cluster grants after the backup from which it is restored. */
+    /** More leases than a cluster grants after the state from which it is restored or taken over. */
     private static final long SKIPPED_LEASES = 1L << 30;
 
     private final Database database;
@@ -102,32 +102,29 @@ public final class Leases {
         while (lease(lastLease) != null) { // a client has chosen this id
             lastLease++;
         }
+        putLastLease(batch);
+        return lastLease;
+    }
+
+    private void putLastLease(Batch batch) {
         batch.put(
                 Family.META,
                 ExpiryRows.LAST_LEASE,
                 ByteBuffer.allocate(Long.BYTES).putLong(lastLease).array());
-        return lastLease;
     }
 
-    /** Has a store that was restored from a backup give none of the ids that were given since, also where a leader's clock was wrong. */
-    public static void skipLeases(Database database, Batch batch) {
-        byte[] last = database.get(Family.META, ExpiryRows.LAST_LEASE);
-        if (last != null) {
-            long skipped = ByteBuffer.wrap(last).getLong() + SKIPPED_LEASES;
-            batch.put(
-                    Family.META,
-                    ExpiryRows.LAST_LEASE,
-                    ByteBuffer.allocate(Long.BYTES).putLong(skipped).array());
+    /** Has a store give none of the ids that the old cluster gave after this state, also where a leader's clock was wrong. */
+    public void skipIds(Batch batch) {
+        if (lastLease != 0) {
+            lastLease += SKIPPED_LEASES;
+            putLastLease(batch);
         }
     }
 
-    /** Has the first leader of a store that was restored from a backup begin, also where its term has the number of the last one. */
-    public static void endTerm(Database database, Batch batch) {
-        ClusterTime time = ClusterTime.decode(database.get(Family.META, ExpiryRows.TIME));
-        batch.put(
-                Family.META,
-                ExpiryRows.TIME,
-                new ClusterTime(time.millis(), 0, time.leaderless(), time.leaderSince()).encode());
+    /** Has the next entry with a time count as a new leader's first, also where its term has the number of the last one. */
+    public void endTerm(Batch batch) {
+        time = new ClusterTime(time.millis(), 0, time.leaderless(), time.leaderSince());
+        batch.put(Family.META, ExpiryRows.TIME, time.encode());
     }
 
     public Lease renew(Batch batch, Lease lease) {

@@ -1,0 +1,32 @@
+package io.trivet.statemachine.checkpoint;
+
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Leases;
+import io.trivet.statemachine.storage.StoreState;
+
+/** What a restore and a takeover both do to a store, because the old cluster may have gone on from this state. */
+public final class Rebase {
+    private Rebase() {}
+
+    /**
+     * Has a batch forget the history and the changes that are in the database, skip lease ids, and end the leader's term.
+     *
+     * @param level the cluster's
+     * @return the state that the caller must write with the batch, as {@link StoreState#rebased} makes it
+     * @throws IllegalArgumentException when no revision could follow
+     */
+    public static StoreState into(Batch batch, StoreState state, Leases leases, int level, long bump) {
+        StoreState rebased = state.rebased(bump);
+        batch.clear(Family.HISTORY);
+        batch.clear(Family.CHANGES);
+        if (level >= Level.THIRD_RELEASE) {
+            leases.skipIds(batch);
+        }
+        if (level >= Level.FOURTH_RELEASE) {
+            leases.endTerm(batch);
+        }
+        return rebased;
+    }
+}
