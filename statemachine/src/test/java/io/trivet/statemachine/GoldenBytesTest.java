@@ -125,6 +125,16 @@ class GoldenBytesTest {
         assertEquals(membership, Membership.decode(membership.encode()));
     }
 
+    @Test
+    void when_takeOverIsEncoded_then_bytesAreGolden() {
+        String member = "00000001" + "6e" + "00000002" + "6964" + "00000003" + "723a31" + "00000003" + "683a32";
+        Membership membership = new Membership(9, List.of(new Member("n", "id", "r:1", "h:2")), List.of("x"));
+        String bytes = "01" + "0000000000000009" + "00000001" + member + "00000001" + "00000001" + "78";
+        requireProposal(
+                "06" + CLOCK + "0000000000000000" + "00000001" + "1f" + "000000003b9aca00" + "0000002f" + bytes,
+                new Command.TakeOver(1_000_000_000, membership));
+    }
+
     /** The entry's version makes a build of level 1 ask to be upgraded. */
     @Test
     void when_aHigherLevelIsEncoded_then_bytesAreGolden() {
@@ -133,9 +143,9 @@ class GoldenBytesTest {
         requireOutcome("01" + "ff" + "0000000000000009" + "00000004" + "66756c6c", new Outcome.OutOfSpace(9, "full"));
         StoreException tooHigh = assertThrows(
                 StoreException.class,
-                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "07"))));
+                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "08"))));
         assertEquals(
-                "the cluster was raised to level 7, this build understands up to 6: upgrade this node",
+                "the cluster was raised to level 8, this build understands up to 7: upgrade this node",
                 tooHigh.getMessage());
     }
 
@@ -325,6 +335,7 @@ class GoldenBytesTest {
     void when_theClusterHasLevel5_then_bytesAreGolden() {
         requireTimed("06", "05" + "05", new Command.RaiseLevel(5));
         requireTimed("06", "05" + "06", new Command.RaiseLevel(6));
+        requireTimed("06", "05" + "07", new Command.RaiseLevel(7));
         requireTimed(
                 "06",
                 "15" + "0000000000000007" + "00000000000003e8" + "00000002" + "3173",
@@ -565,7 +576,8 @@ class GoldenBytesTest {
         List<Proposal> wrong = List.of(
                 new Proposal(-1, new Command.Compact(1)),
                 new Proposal(1, new Command.RaiseLevel(1)),
-                new Proposal(1, new Command.RaiseLevel(7)),
+                new Proposal(1, new Command.RaiseLevel(8)),
+                new Proposal(1, writes(new Command.TakeOver(1, Membership.NONE), put(IN))),
                 new Proposal(1, List.of()),
                 new Proposal(1, writes(put(IN), new Command.Compact(1))),
                 new Proposal(1, writes(new Command.ChangeMembers(Membership.NONE), put(IN))));

@@ -389,14 +389,14 @@ class StoreTest {
         open().close();
         try (Database database = Database.open(folder.resolve("store"), Rows.SMALL);
                 Batch batch = database.batch()) {
-            batch.put(Family.META, key("format"), new byte[] {0, 0, 0, 8});
+            batch.put(Family.META, key("format"), new byte[] {0, 0, 0, 9});
             database.write(batch);
             database.flush();
         }
         StoreException refusal = assertThrows(StoreException.class, this::open);
         assertEquals(
                 "the store in " + folder.resolve("store")
-                        + " has format version 8, this build reads up to 7: upgrade this node",
+                        + " has format version 9, this build reads up to 8: upgrade this node",
                 refusal.getMessage());
     }
 

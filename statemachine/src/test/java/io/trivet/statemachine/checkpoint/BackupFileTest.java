@@ -249,10 +249,10 @@ class BackupFileTest {
                         + " newer one",
                 requireRefused("newer backup"));
         List<String> newer = new ArrayList<>(HEADER);
-        newer.set(1, "store-format 8");
+        newer.set(1, "store-format 9");
         forge(newer, List.of(), "");
         assertEquals(
-                file + " has store-format version 8, this build reads up to 7: upgrade this node",
+                file + " has store-format version 9, this build reads up to 8: upgrade this node",
                 requireRefused("newer store"));
     }
 

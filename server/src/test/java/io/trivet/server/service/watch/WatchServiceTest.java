@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
@@ -22,6 +23,7 @@ import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -49,6 +51,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of a store that changes at random, and now and then takes over what another has, as a follower that was behind. */
 class WatchServiceTest {
@@ -187,6 +191,27 @@ class WatchServiceTest {
             assertTrue(ready.tryAcquire(30, TimeUnit.SECONDS));
             assertInstanceOf(Watch.Changes.class, watch.poll(ready::release));
             assertEquals(new Watch.WatchEnd(1), watch.poll(ready::release));
+        }
+    }
+
+    /** @param first the next revision, one amid those that the takeover skips, and the last of them */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 500_000_000, 1_000_000_001})
+    void when_theClusterIsTakenOver_then_theWatchEndsAsCompacted(long first) throws Exception {
+        apply(List.of(store), 1, new Command.Put(bytes("a"), bytes("1"), "", Condition.ALWAYS));
+        WatchRequest request = new WatchRequest(WATCHED.get(0), Start.AT_ANY, first, false, Long.MAX_VALUE);
+        Semaphore ready = new Semaphore(0);
+        try (Watch watch = service.open(request, new Watcher(() -> true, false), Duration.ofSeconds(9), Runnable::run)
+                .join()) {
+            assertNull(watch.poll(ready::release));
+            ready.acquire(); // it has joined those that keep up
+            assertNull(watch.poll(ready::release));
+            apply(List.of(store), 2, new Command.TakeOver(1_000_000_000, Membership.NONE));
+            assertTrue(ready.tryAcquire(30, TimeUnit.SECONDS));
+            FailureException end = assertThrows(FailureException.class, () -> watch.poll(ready::release));
+            assertEquals(
+                    1_000_000_001,
+                    assertInstanceOf(Failure.Compacted.class, end.failure()).compactedRevision());
         }
     }
 
