@@ -30,7 +30,7 @@ class RollingUpgradeIT {
     private static final String SECOND_RELEASE = "95d12e7fe8af8743abb96fe915ba4c00dfe72754";
     private static final String THIRD_RELEASE = "6725cacbbbbe84f2eb5cb7174ab722975e8e9e0a";
     private static final String FOURTH_RELEASE = "eb6e410bf01ea11e6ad51904dc43317483e9b225";
-    private static final int TODAYS_LEVEL = 6;
+    private static final int TODAYS_LEVEL = 7;
     private static final int BETWEEN_STEPS = 150;
 
     /** Far longer than an election takes, also on a machine that stands still for some seconds. */
