@@ -47,6 +47,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +55,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The composition root: builds a node from its configuration, bottom up, and closes its parts in the opposite order.
- * Started and closed by one thread; {@link #close} may be called once.
+ * After a takeover it does both again, because the Raft group is another one then. {@link #close} may be called once.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -65,7 +66,7 @@ public final class Node implements AutoCloseable {
     private final Scheduler scheduler = SystemScheduler.INSTANCE;
     private final NodeConfig config;
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
-    private volatile boolean closing;
+    private boolean isClosed;
 
     private Node(NodeConfig config) {
         this.config = config;
@@ -108,7 +109,7 @@ public final class Node implements AutoCloseable {
         return config.withMaxConnections(connections);
     }
 
-    private void startParts(FatalErrorHandler fatal) throws StartupException, InterruptedException {
+    private synchronized void startParts(FatalErrorHandler fatal) throws StartupException, InterruptedException {
         Names.cacheBriefly();
         ConfiguredFiles.check(config);
         DataFolder folder = opened(openFolder());
@@ -134,10 +135,12 @@ public final class Node implements AutoCloseable {
         storeMetrics.registerAges(raft.log()::clusterMillis);
         Retention retention = opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
         Expiry expiry = opened(new Expiry(scheduler, raft.log(), store, metrics));
-        ClusterService cluster = new ClusterService(scheduler, config, raft.log(), raft.cluster(), workers, store);
+        ClusterService cluster =
+                new ClusterService(scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store);
+        AtomicBoolean closing = new AtomicBoolean();
         FatalErrorHandler whileServing = (message, cause) -> {
             // A read that is late during a stop finds the store closed.
-            if (!closing) {
+            if (!closing.get()) {
                 fatal.halt(message, cause);
             }
         };
@@ -166,7 +169,31 @@ public final class Node implements AutoCloseable {
         ServingMonitor serving = opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves
+        opened(() -> closing.set(true));
         LOG.info("{} has started", config.nodeId());
+        raft.takeovers().followed().thenRun(() -> {
+            ExecutorService thread = scheduler.pool("trivet-restart", 1);
+            thread.execute(() -> restart(fatal));
+            thread.shutdown();
+        });
+    }
+
+    private synchronized void restart(FatalErrorHandler fatal) {
+        if (isClosed) {
+            return;
+        }
+        LOG.info("{} restarts for the takeover", config.nodeId());
+        closeParts();
+        try {
+            startParts(fatal);
+        } catch (StartupException | InterruptedException | RuntimeException | Error e) {
+            closeParts();
+            if (e instanceof StartupException failed && failed.exitCode() == ExitCode.REMOVED) {
+                fatal.removed(String.valueOf(e.getMessage()));
+            } else {
+                fatal.halt("the node cannot restart for the takeover: " + e.getMessage(), e);
+            }
+        }
     }
 
     private WatchService startWatches(KeyValueService keys, Store store, Metrics metrics) {
@@ -331,13 +358,13 @@ public final class Node implements AutoCloseable {
      * then closes the log, the listener, the store and the folder.
      */
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
         LOG.info("{} is stopping", config.nodeId());
         closeParts();
     }
 
-    private void closeParts() {
-        closing = true;
+    private synchronized void closeParts() {
         while (!parts.isEmpty()) {
             try {
                 parts.pop().close();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * backup/     the checkpoint of a backup that is being made
  * </pre>
  *
- * <p>Used by one thread at a time; {@link #identity} may be read by any.
+ * <p>Used by one thread at a time; any may read its {@link #identity}, and {@link #update} it.
  */
 public final class DataFolder implements AutoCloseable {
     static final String IDENTITY = "node.json";
@@ -376,7 +376,7 @@ public final class DataFolder implements AutoCloseable {
      *
      * @throws IOException when it cannot be written; the folder then keeps the old one
      */
-    public void update(NodeIdentity changed) throws IOException {
+    public synchronized void update(NodeIdentity changed) throws IOException {
         Disk.replace(root.resolve(IDENTITY), changed.encode());
         identity = changed;
     }

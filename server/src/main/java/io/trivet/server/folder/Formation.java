@@ -2,16 +2,39 @@ package io.trivet.server.folder;
 
 import io.trivet.statemachine.command.Member;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The formation of a cluster. It happens once, by all members of the first configuration together. Nodes of different
+ * The formation of a cluster. It happens once, by all members of the first configuration together, or by a takeover. Nodes of different
  * formations never exchange a Raft message, even if the cluster id and the addresses are the same.
  *
  * @param id random, part of the Raft group's name
  * @param members those that formed it, each with its instance
+ * @param takeover null for a cluster whose log began with this formation
  */
-public record Formation(String id, List<Member> members) {
+public record Formation(
+        String id, List<Member> members, @Nullable Takeover takeover) {
     public Formation {
         members = List.copyOf(members);
+    }
+
+    /** The formation of a cluster whose log begins with it. */
+    public Formation(String id, List<Member> members) {
+        this(id, members, null);
+    }
+
+    /** Whether a data folder was one of those that formed the cluster. */
+    public boolean hasFounder(String instance) {
+        return members.stream().anyMatch(member -> member.instance().equals(instance));
+    }
+
+    /** Whether this cluster has taken over from another one, directly or through others. */
+    public boolean succeeds(Formation other) {
+        return takeover != null && takeover.predecessors().contains(other.id());
+    }
+
+    /** The term of this formation's first entry. Entries of lower terms are of its predecessors, and so are the members that they name. */
+    public long firstTerm() {
+        return takeover == null ? 0 : takeover.term() - 1;
     }
 }

@@ -1,15 +1,13 @@
 package io.trivet.server.folder;
 
+import static io.trivet.server.folder.FormationJson.text;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.statemachine.command.Member;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +47,10 @@ public record NodeIdentity(
         NEW,
         /** Part of a cluster. */
         MEMBER,
+        /** Goes on in the formation that has taken over, for which its log is not prepared yet. */
+        TAKING_OVER,
+        /** Other members have taken over without it; the formation is theirs. */
+        LEFT_OUT,
         /** Removed from the cluster for ever. */
         REMOVED
     }
@@ -85,15 +87,7 @@ public record NodeIdentity(
                 .put("origin", origin)
                 .put("state", state.name().toLowerCase(Locale.ROOT));
         if (formation != null) {
-            ObjectNode formed = node.putObject("formation").put("id", formation.id());
-            ArrayNode members = formed.putArray("members");
-            for (Member member : formation.members()) {
-                members.addObject()
-                        .put("id", member.id())
-                        .put("instance", member.instance())
-                        .put("raft", member.raft())
-                        .put("http", member.http());
-            }
+            FormationJson.write(formation, node.putObject("formation"));
         }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(node);
     }
@@ -117,29 +111,9 @@ public record NodeIdentity(
                     text(node, "instance"),
                     text(node, "origin"),
                     State.valueOf(text(node, "state").toUpperCase(Locale.ROOT)),
-                    formation(node.get("formation")));
+                    node.has("formation") ? FormationJson.read(node.get("formation")) : null);
         } catch (IllegalArgumentException e) {
             throw new IOException("unknown state", e);
         }
-    }
-
-    private static @Nullable Formation formation(@Nullable JsonNode node) throws IOException {
-        if (node == null) {
-            return null;
-        }
-        List<Member> members = new ArrayList<>();
-        for (JsonNode member : node.path("members")) {
-            members.add(new Member(
-                    text(member, "id"), text(member, "instance"), text(member, "raft"), text(member, "http")));
-        }
-        return new Formation(text(node, "id"), members);
-    }
-
-    private static String text(JsonNode node, String name) throws IOException {
-        JsonNode value = node.get(name);
-        if (value == null || !value.isTextual()) {
-            throw new IOException("no " + name);
-        }
-        return value.asText();
     }
 }

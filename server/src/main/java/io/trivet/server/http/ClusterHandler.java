@@ -56,6 +56,9 @@ final class ClusterHandler {
                 .put("level", status.level());
         ArrayNode members = body.putArray("members");
         status.members().forEach(view -> member(members.addObject(), view));
+        if (cluster.formation().takeover() != null) {
+            body.set("takeover", TakeoverHandler.decided(cluster.formation()));
+        }
         return body;
     }
 

@@ -78,6 +78,7 @@ final class Routes {
     private static final String TOKEN = TOKENS + "/{key}";
     private static final String MEMBERS = "/v1/cluster/members";
     private static final String MEMBER = MEMBERS + "/{key}";
+    private static final String TAKEOVER = "/v1/cluster/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
     private static final String LIVE = "/livez";
     private static final String READY = "/readyz";
@@ -113,6 +114,7 @@ final class Routes {
         TransactionHandler transaction = new TransactionHandler(keys, writes);
         WatchHandler watch = new WatchHandler(services, config.http().idleTimeout());
         ClusterHandler node = new ClusterHandler(services.cluster());
+        TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
         LogLevelHandler logLevel = new LogLevelHandler(services.scheduler(), config.nodeId());
         CompletableFuture<Response> description =
@@ -164,6 +166,8 @@ final class Routes {
                 write("PUT", MEMBER, Rule.OPERATE, node::changeMember),
                 write("DELETE", MEMBER, Rule.OPERATE, node::removeMember),
                 action("POST", "/v1/cluster/leader", Rule.OPERATE, node::transfer),
+                read(TAKEOVER, Rule.OPERATE_ALONE, takeover::plan),
+                action("POST", TAKEOVER, Rule.OPERATE_ALONE, takeover::takeOver).query(),
                 read("/v1/load", Rule.OPERATE, load::get),
                 read(LOG_LEVEL, Rule.OPERATE, logLevel::get),
                 action("PUT", LOG_LEVEL, Rule.OPERATE, logLevel::put).query(),

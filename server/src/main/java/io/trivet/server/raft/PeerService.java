@@ -14,6 +14,7 @@ import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
@@ -50,7 +51,13 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private volatile @Nullable Parts parts;
 
     /** What answers the requests once this node is part of the cluster. */
-    record Parts(WriteQueue writes, Reads reads, RaftContext context, ClusterAdmin admin, NodeIdentity identity) {
+    record Parts(
+            WriteQueue writes,
+            Reads reads,
+            RaftContext context,
+            ClusterAdmin admin,
+            Takeovers takeovers,
+            NodeIdentity identity) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
          * leader: when a cluster has just been formed, the members that ask have to vote for it.
@@ -108,7 +115,10 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     }
 
     /** Introduces this node until it is part of a cluster. */
-    private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) {
+    private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) throws IOException {
+        if (kind == PeerRequest.Kind.PRESENCE) {
+            return done(PeerResponse.ok(Takeovers.presenceAtStart(folder.identity())));
+        }
         return kind == PeerRequest.Kind.INTRODUCE
                 ? done(PeerResponse.ok(PeerCodec.encode(ClusterJoin.newcomer(config, folder.identity()))))
                 : starting();
@@ -142,6 +152,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                 parts.admin().observeFromHere(text(body), false, deadline).thenApply(PeerService::ok);
             case DEMOTE_MEMBER ->
                 parts.admin().observeFromHere(text(body), true, deadline).thenApply(PeerService::ok);
+            case PRESENCE, REPORT_LOG, TAKE_OVER -> parts.takeovers().answer(request.kind(), body);
         };
     }
 

@@ -5,16 +5,14 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
-import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.BootstrapOptions;
-import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.storage.JRaftGlobals;
+import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
@@ -55,7 +53,8 @@ public final class RaftBootstrap {
         for (String part : List.of("log", "meta")) {
             Files.createDirectories(folder.resolve(part));
         }
-        writeTerm(folder.resolve("meta").resolve("raft_meta"), Math.max(FIRST_TERM, store.appliedTerm()));
+        // Elections continue above the terms of the old cluster, so that the later of two records has the higher term.
+        RaftMeta.write(folder.resolve("meta"), Math.max(FIRST_TERM, store.appliedTerm()));
         BootstrapOptions options = new BootstrapOptions();
         options.setGroupId(groupId);
         Configuration members = new Configuration();
@@ -82,17 +81,6 @@ public final class RaftBootstrap {
             storage.close();
         }
         sync(folder);
-    }
-
-    /** Elections continue above the terms of the old cluster, so that the later of two records has the higher term. */
-    private static void writeTerm(Path file, long term) throws IOException {
-        StablePBMeta meta = StablePBMeta.newBuilder()
-                .setTerm(term)
-                .setVotedfor(PeerId.emptyPeer().toString())
-                .build();
-        if (!new ProtoBufFile(file.toString()).save(meta, true)) {
-            throw new IOException("cannot write " + file);
-        }
     }
 
     private static void sync(Path folder) throws IOException {

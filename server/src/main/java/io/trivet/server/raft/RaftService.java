@@ -29,6 +29,9 @@ import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.SnapshotSchedule;
 import io.trivet.server.raft.storage.StorageSpace;
+import io.trivet.server.raft.takeover.LogFork;
+import io.trivet.server.raft.takeover.OwnLog;
+import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.JRaftSender;
 import io.trivet.server.raft.write.LogApplier;
@@ -129,6 +132,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         private final PeerService peers;
         private @Nullable JRaftGroup group;
         private @Nullable Elections elections;
+        private @Nullable Takeovers takeovers;
 
         Resources(
                 Scheduler scheduler,
@@ -158,6 +162,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         }
 
         RaftService start(Consumer<String> waiting) throws InterruptedException {
+            LogFork.complete(folder, store);
             network.listen();
             memberThread.execute(new ReachableCheck(config));
             Members members = ClusterJoin.join(scheduler, config, folder, store, network.transport(), waiting);
@@ -165,6 +170,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     JRaftOptions.groupId(config.clusterId(), members.formation().id());
             JRaftGlobals.prepareGroup(groupId);
             network.transport().admitted(groupId);
+            Takeovers succession = new Takeovers(scheduler, config, folder, members, network.transport(), fatal);
+            takeovers = succession;
 
             Timer leaderless = metrics.timer(
                     "trivet.raft.leaderless", "How long nobody led, each time before this node became leader");
@@ -223,11 +230,15 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             Reads reads = Reads.open(
                     config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
 
+            Duration electionTimeout = config.raft().electionTimeout();
+            succession.start(
+                    new OwnLog(context, store, storage, network.leaderConnection(), electionTimeout, reads::staleness));
+
             // Only after the checks above may this node vote and acknowledge entries.
             Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
             elections = begun;
-            network.takePartInRaft(rpcThreads, begun);
-            peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, folder.identity()));
+            network.takePartInRaft(rpcThreads, begun, members.formation().firstTerm());
+            peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, succession, folder.identity()));
             begun.started();
             memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
             reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
@@ -244,8 +255,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.every(
                     MemberMonitor.INTERVAL,
                     new MemberMonitor(context, sender, level, lag, snapshots, raftMetrics, timer));
-            DiskMonitor disk =
-                    new DiskMonitor(context, admin, storage, config.raft().electionTimeout());
+            DiskMonitor disk = new DiskMonitor(context, admin, storage, electionTimeout);
             timer.repeat(DiskMonitor.INTERVAL, disk::check);
             storage.space().start();
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
@@ -256,6 +266,9 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.close();
             if (elections != null) {
                 elections.close();
+            }
+            if (takeovers != null) {
+                takeovers.close();
             }
             network.stopListening();
             memberThread.close();
@@ -276,6 +289,11 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
     /** The members and their leader. */
     public ClusterAdmin cluster() {
         return cluster;
+    }
+
+    /** What makes the members that are left a cluster of their own. */
+    public Takeovers takeovers() {
+        return Objects.requireNonNull(resources.takeovers);
     }
 
     @Override

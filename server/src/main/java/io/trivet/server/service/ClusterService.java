@@ -7,14 +7,17 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.Settings;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.Formation;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -34,6 +37,7 @@ public final class ClusterService {
     private final NodeConfig config;
     private final ReplicatedLog log;
     private final ClusterAdmin cluster;
+    private final Takeovers takeovers;
     private final Executor workers;
     private final Store store;
     private volatile boolean stopping;
@@ -43,12 +47,14 @@ public final class ClusterService {
             NodeConfig config,
             ReplicatedLog log,
             ClusterAdmin cluster,
+            Takeovers takeovers,
             Executor workers,
             Store store) {
         this.scheduler = scheduler;
         this.config = config;
         this.log = log;
         this.cluster = cluster;
+        this.takeovers = takeovers;
         this.workers = workers;
         this.store = store;
     }
@@ -130,6 +136,21 @@ public final class ClusterService {
     /** Removes a member for ever, and completes when it does not vote any more. */
     public CompletableFuture<Void> removeMember(String id, Duration timeout) {
         return onWorker(cluster.removeMember(id, Deadline.after(timeout, scheduler)));
+    }
+
+    /** How the cluster was formed, perhaps by a takeover. */
+    public Formation formation() {
+        return takeovers.formation();
+    }
+
+    /** See {@link Takeovers#plan}. */
+    public CompletableFuture<Formation> planTakeover() {
+        return onWorker(takeovers.plan());
+    }
+
+    /** See {@link Takeovers#takeOver}. */
+    public CompletableFuture<Formation> takeOver(Set<String> lost) {
+        return onWorker(takeovers.takeOver(lost));
     }
 
     /** The cluster's futures complete on threads that must not be blocked. */

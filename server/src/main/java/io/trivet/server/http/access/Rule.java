@@ -26,6 +26,8 @@ public enum Rule {
     /** To read all keys. */
     READ_ALL,
     OPERATE,
+    /** The same by the tokens that this node knows, for what is done when there is no majority to ask. */
+    OPERATE_ALONE,
     ADMIN,
     /** What the parameters or the body say, which the handler knows. An answer without such a decision is not sent. */
     IN_HANDLER;
@@ -43,7 +45,7 @@ public enum Rule {
             case WRITE_KEY -> authorization.require(Access.WRITE, KeyRange.ofKey(key));
             case WRITE_PREFIX -> authorization.require(Access.WRITE, KeyRange.ofPrefix(key));
             case READ_ALL -> authorization.require(Access.READ, KeyRange.ALL);
-            case OPERATE -> authorization.require(Access.OPERATE, null);
+            case OPERATE, OPERATE_ALONE -> authorization.require(Access.OPERATE, null);
             case ADMIN -> authorization.require(Access.ADMIN, null);
         }
     }

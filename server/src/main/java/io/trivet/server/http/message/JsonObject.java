@@ -93,6 +93,16 @@ public final class JsonObject {
         return text.textValue();
     }
 
+    public List<String> requiredTexts(String name) {
+        JsonNode list = fields.path(name);
+        List<String> texts = new ArrayList<>();
+        list.forEach(item -> texts.add(item.textValue()));
+        if (!list.isArray() || texts.contains(null)) {
+            throw wrong(name, list.isMissingNode() ? "is missing" : "must be a list of texts");
+        }
+        return texts;
+    }
+
     public String requiredText(String name) {
         String text = text(name);
         if (text == null) {

@@ -90,11 +90,11 @@ public final class ClusterJoin {
         Formation formation = new ClusterJoin(scheduler, config, folder, transport, waiting).await();
         String instance = folder.identity().instance();
         Members members = new Members(store, formation, instance, config);
-        if (MemberCheck.isRemoved(members, store, config.nodeId(), instance)) {
+        if (MemberCheck.isRemoved(members, config.nodeId(), instance)) {
             MemberCheck.noteRemoved(folder);
-            throw new RemovedException(config.nodeId());
+            throw RemovedException.of(config.nodeId());
         }
-        MemberCheck.checkLists(config, members, store, folder.root());
+        MemberCheck.checkLists(config, members, folder.root());
         return members;
     }
 
@@ -161,7 +161,7 @@ public final class ClusterJoin {
         }
         Member known = introduction.member(self.nodeId());
         if (introduction.hasRemoved(self.instance())) {
-            throw new RemovedException(self.nodeId());
+            throw RemovedException.of(self.nodeId());
         } else if (introduction.level() > Level.NEWEST) {
             throw new NotAdmittedException("the cluster of " + source.id() + " has level " + introduction.level()
                     + ", this build understands up to " + Level.NEWEST + ": upgrade this node");

@@ -3,7 +3,6 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity.State;
-import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,14 +27,14 @@ final class MemberCheck {
     }
 
     /** Whether the cluster has removed this data folder, or replaced it with another. */
-    static boolean isRemoved(Members members, Store store, String nodeId, String instance) {
+    static boolean isRemoved(Members members, String nodeId, String instance) {
         Member known = members.current().member(nodeId);
         return members.current().removed().contains(instance)
                 || (known != null
                         // otherwise it was added, and the store does not have the entry yet with which it joined
                         && !known.instance().isEmpty()
                         && !known.instance().equals(instance)
-                        && store.membership().index() > 0);
+                        && members.current().index() > 0);
     }
 
     /**
@@ -43,7 +42,7 @@ final class MemberCheck {
      *
      * @throws NotAdmittedException when the cluster knows this node at another address
      */
-    static void checkLists(NodeConfig config, Members members, Store store, Path folder) {
+    static void checkLists(NodeConfig config, Members members, Path folder) {
         Member known = members.current().member(config.nodeId());
         if (known != null) {
             checkAddress(config, Members.addressed(known).raft(), members.list(), folder);
@@ -55,7 +54,7 @@ final class MemberCheck {
                                 .anyMatch(listed -> listed.id().equals(member.id())))
                 .toList();
         String lists = Differences.between(config.members(), there);
-        if (store.membership().index() > 0 && !lists.isEmpty()) {
+        if (members.current().index() > 0 && !lists.isEmpty()) {
             LOG.warn(
                     "the configuration here and the cluster there list different members, and the cluster's count: {}",
                     lists);

@@ -33,7 +33,7 @@ public final class Members implements Leadership.NodeIds {
         this.instance = instance;
         this.first = new Membership(
                 0,
-                isFounder(formation, instance)
+                formation.hasFounder(instance)
                         ? formation.members()
                         : config.members().stream().map(Members::unjoined).toList(),
                 List.of());
@@ -50,9 +50,11 @@ public final class Members implements Leadership.NodeIds {
         return instance;
     }
 
+    /** Until the store has applied a takeover, its members are those of the old cluster, and do not count. */
     public Membership current() {
+        boolean isOfFormation = store.appliedTerm() >= formation.firstTerm();
         Membership stored = store.membership();
-        return stored.index() > 0 ? stored : first;
+        return isOfFormation && stored.index() > 0 ? stored : first;
     }
 
     /** All members, with their addresses. */
@@ -104,17 +106,13 @@ public final class Members implements Leadership.NodeIds {
         return known;
     }
 
-    /** The voters while the log has none: those that formed the cluster, if this node was one of them. */
+    /** The voters while the log has none: those that formed the cluster, if this node was one of them. A takeover has a log. */
     public Configuration firstVoters() {
         Configuration voters = new Configuration();
-        if (isFounder(formation, instance)) {
+        if (formation.takeover() == null && formation.hasFounder(instance)) {
             formation.members().forEach(member -> voters.addPeer(peerId(member)));
         }
         return voters;
-    }
-
-    private static boolean isFounder(Formation formation, String instance) {
-        return formation.members().stream().anyMatch(member -> member.instance().equals(instance));
     }
 
     static PeerId peerId(Member member) {

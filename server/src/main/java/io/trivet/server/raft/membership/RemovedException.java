@@ -2,7 +2,12 @@ package io.trivet.server.raft.membership;
 
 /** This node was removed from the cluster before it was started. */
 public final class RemovedException extends RuntimeException {
-    public RemovedException(String nodeId) {
-        super(nodeId + " was removed from the cluster");
+    /** @param message one sentence for the operator */
+    public RemovedException(String message) {
+        super(message);
+    }
+
+    static RemovedException of(String nodeId) {
+        return new RemovedException(nodeId + " was removed from the cluster");
     }
 }

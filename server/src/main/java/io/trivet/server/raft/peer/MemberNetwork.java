@@ -76,9 +76,10 @@ public final class MemberNetwork implements AutoCloseable {
      * From now on this node votes and acknowledges entries.
      *
      * @param executor for snapshots, which JRaft receives and sends on the thread of the request
+     * @param firstTerm that of the formation's first entry
      */
-    public void takePartInRaft(Executor executor, PreVoteRules rules) {
-        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules));
+    public void takePartInRaft(Executor executor, PreVoteRules rules, long firstTerm) {
+        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules, firstTerm));
     }
 
     /** The connection over which this node hears its leader. */

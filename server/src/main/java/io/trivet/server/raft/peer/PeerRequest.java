@@ -37,11 +37,22 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         /** Have the member named in the body vote; only for the leader. */
         PROMOTE_MEMBER,
         /** Make the member named in the body an observer; only for the leader. */
-        DEMOTE_MEMBER;
+        DEMOTE_MEMBER,
+        /** Return the identity of your data folder, and whether you have a leader. */
+        PRESENCE,
+        /** Report how far your log goes. */
+        REPORT_LOG,
+        /** Go on in the formation in the body, unless you have followed another one; return your presence. */
+        TAKE_OVER;
 
-        /** Whether nodes send this before both are part of the same cluster. */
+        /** Whether nodes send this also when they are not part of the same formation. */
         public boolean isBeforeAdmission() {
-            return this == INTRODUCE || this == JOIN;
+            return this == INTRODUCE || this == JOIN || isOfTakeover();
+        }
+
+        /** Builds before 0.5.0 refuse these. */
+        public boolean isOfTakeover() {
+            return this == PRESENCE || this == REPORT_LOG || this == TAKE_OVER;
         }
     }
 }

@@ -18,17 +18,26 @@ import java.util.concurrent.Executor;
  *
  * <p>JRaft also refuses a pre-vote until it has heard nothing from the leader for an election timeout, and then grants
  * any number of them. Elections that begin earlier have their own rules.
+ *
+ * <p>After a takeover the log still has the old cluster's configurations. Members that are added at the old addresses get these first, and
+ * could elect each other with them. So no candidate gets a vote whose log ends before the takeover's configuration.
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private final PreVoteRules rules;
+    private final long firstTerm;
 
-    VoteRequestProcessor(Executor executor, PreVoteRules rules) {
+    /** @param firstTerm that of the formation's first entry */
+    VoteRequestProcessor(Executor executor, PreVoteRules rules, long firstTerm) {
         super(executor);
         this.rules = rules;
+        this.firstTerm = firstTerm;
     }
 
     @Override
     public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
+        if (firstTerm > 0 && request.getLastLogTerm() <= firstTerm) {
+            return RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
+        }
         Message answer = super.processRequest0(node, request, done);
         if (!request.getPreVote() || !(answer instanceof RequestVoteResponse vote)) {
             return answer;

@@ -271,7 +271,7 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /** The record that stores an entry. */
-    static LogRecord record(LogEntry entry) {
+    public static LogRecord record(LogEntry entry) {
         return new LogRecord(entry.getId().getIndex(), entry.getType().getNumber(), ENCODER.encode(entry));
     }
 

@@ -1,9 +1,12 @@
 package io.trivet.server.raft.storage;
 
+import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
+import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +19,9 @@ import java.util.function.BooleanSupplier;
  * <p>Before a node votes in a term, for itself or another, it stores that term here. So as long as the term in memory
  * is the old one, the node has not voted in a later one.
  */
-final class RaftMeta extends LocalRaftMetaStorage {
+public final class RaftMeta extends LocalRaftMetaStorage {
+    private static final String FILE = "raft_meta";
+
     private final Path file;
     private final AtomicLong inMemory;
     private final BooleanSupplier isNew;
@@ -27,9 +32,25 @@ final class RaftMeta extends LocalRaftMetaStorage {
      */
     RaftMeta(String uri, RaftOptions options, AtomicLong term, BooleanSupplier isNew) {
         super(uri, options);
-        this.file = Path.of(uri, "raft_meta");
+        this.file = Path.of(uri, FILE);
         this.inMemory = term;
         this.isNew = isNew;
+    }
+
+    /**
+     * Sets the term of a node that does not run, and has not voted in that term. On disk when this returns.
+     *
+     * @param folder a node's {@code raft/meta}
+     */
+    public static void write(Path folder, long term) throws IOException {
+        Path file = folder.resolve(FILE);
+        StablePBMeta meta = StablePBMeta.newBuilder()
+                .setTerm(term)
+                .setVotedfor(PeerId.emptyPeer().toString())
+                .build();
+        if (!new ProtoBufFile(file.toString()).save(meta, true)) {
+            throw new IOException("cannot write " + file);
+        }
     }
 
     /** The vote is synced before any entry. So a node that has entries and no vote has lost it. */

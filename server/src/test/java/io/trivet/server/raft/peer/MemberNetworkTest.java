@@ -51,7 +51,7 @@ class MemberNetworkTest {
                 null,
                 request -> new CompletableFuture<>())) {
             network.listen();
-            network.takePartInRaft(never -> {}, new NoLeader());
+            network.takePartInRaft(never -> {}, new NoLeader(), 0);
             ask(address, PingRequest.newBuilder().setSendTimestamp(1).build());
             ask(
                     address,

@@ -1,0 +1,52 @@
+package io.trivet.server.folder;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * How the members that were left of a cluster have made a {@link Formation} of their own. They keep their logs, and the source adds the
+ * entries with which the new cluster begins.
+ *
+ * @param time when it was decided
+ * @param predecessors the ids of all formations that this one succeeds, the latest last
+ * @param source the id of the member with the newest log
+ * @param voters the ids of the members that vote from the beginning; the others are far behind, or too many
+ * @param lost the ids of the members that are left out
+ * @param removed the instances that must never take part again
+ * @param committedIndex the source's log has the old cluster's committed entries up to here
+ * @param revision the newest that both clusters are known to have
+ * @param age how long before the takeover the data is known to have been up to date
+ * @param term that of the new cluster's first configuration; the entry before it has the term before, and raises the revision
+ */
+public record Takeover(
+        Instant time,
+        List<String> predecessors,
+        String source,
+        List<String> voters,
+        List<String> lost,
+        List<String> removed,
+        long committedIndex,
+        long revision,
+        Duration age,
+        long term) {
+    private static final long LEAST_BUMP = 1_000_000_000;
+
+    /** More than a cluster makes. */
+    private static final long REVISIONS_PER_SECOND = 1_000_000;
+
+    /** Keeps revisions far below 2^53, up to which JSON's numbers are exact, also if a clock is wrong. */
+    private static final Duration MAX_AGE = Duration.ofDays(3650);
+
+    public Takeover {
+        predecessors = List.copyOf(predecessors);
+        voters = List.copyOf(voters);
+        lost = List.copyOf(lost);
+        removed = List.copyOf(removed);
+    }
+
+    /** By how much the revision is raised: by more than the old cluster can have made since the data was up to date. */
+    public long bump() {
+        return LEAST_BUMP + REVISIONS_PER_SECOND * Math.min(age.toSeconds(), MAX_AGE.toSeconds());
+    }
+}

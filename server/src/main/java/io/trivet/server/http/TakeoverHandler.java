@@ -1,0 +1,59 @@
+package io.trivet.server.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Takeover;
+import io.trivet.server.http.message.Json;
+import io.trivet.server.http.message.JsonObject;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.http.message.Response;
+import io.trivet.server.http.message.Subject;
+import io.trivet.server.service.ClusterService;
+import io.trivet.statemachine.command.Member;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes the members that answer a cluster of their own, or says what that would do. */
+final class TakeoverHandler {
+    private static final String LOST = "lost";
+
+    private final ClusterService cluster;
+
+    TakeoverHandler(ClusterService cluster) {
+        this.cluster = cluster;
+    }
+
+    CompletableFuture<Response> plan(Request request) {
+        return cluster.planTakeover().thenApply(planned -> Response.json(200, Map.of(), planned(planned)));
+    }
+
+    CompletableFuture<Response> takeOver(Request request) {
+        JsonObject body = JsonObject.parse(request.body());
+        body.requireOnly(Set.of(LOST));
+        Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
+        request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
+        return cluster.takeOver(lost).thenApply(decided -> Response.json(200, Map.of(), decided(decided)));
+    }
+
+    /** @param formation has come from a takeover */
+    static ObjectNode decided(Formation formation) {
+        return Json.object()
+                .put("id", formation.id())
+                .put("time", Objects.requireNonNull(formation.takeover()).time().toString())
+                .setAll(planned(formation));
+    }
+
+    private static ObjectNode planned(Formation formation) {
+        Takeover takeover = Objects.requireNonNull(formation.takeover());
+        ObjectNode json = Json.object()
+                .put("newest", takeover.source())
+                .put("revision", takeover.revision())
+                .put("age_seconds", takeover.age().toMillis() / 1000.0);
+        formation.members().stream().map(Member::id).forEach(json.putArray("members")::add);
+        takeover.lost().forEach(json.putArray(LOST)::add);
+        return json;
+    }
+}

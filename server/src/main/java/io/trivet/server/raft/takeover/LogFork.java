@@ -1,0 +1,123 @@
+package io.trivet.server.raft.takeover;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.folder.Takeover;
+import io.trivet.server.log.LogRecord;
+import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.peer.PeerIds;
+import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.storage.RaftMeta;
+import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares a node's log for the formation that has taken over, before Raft starts. After a crash it is done again: the data folder says
+ * {@link State#TAKING_OVER} until all is on disk. Stateless.
+ */
+public final class LogFork {
+    private static final Logger LOG = LoggerFactory.getLogger(LogFork.class);
+
+    private LogFork() {}
+
+    /**
+     * Does nothing unless the data folder has noted a takeover.
+     *
+     * @throws io.trivet.server.raft.membership.RemovedException when the node is left out
+     * @throws UncheckedIOException when the disk fails
+     */
+    public static void complete(DataFolder folder, Store store) {
+        NodeIdentity self = folder.identity();
+        if (self.state() == State.TAKING_OVER) {
+            try {
+                folder.update(self.with(prepare(folder, store) ? State.MEMBER : State.LEFT_OUT, self.origin()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        Succession.requireIncluded(folder);
+    }
+
+    /** Returns whether the node can go on with its data. */
+    private static boolean prepare(DataFolder folder, Store store) throws IOException {
+        Formation formation = Objects.requireNonNull(folder.identity().formation());
+        Takeover takeover = Objects.requireNonNull(formation.takeover());
+        if (takeover.source().equals(folder.identity().nodeId())) {
+            append(folder, formation, takeover);
+            return true;
+        }
+        // Raft replaces entries that the source lacks, but it cannot take back what a store has applied.
+        long applied =
+                Math.max(store.appliedIndex(), Snapshots.newestIn(folder.raft().resolve("snapshot")));
+        if (applied > takeover.committedIndex()) {
+            LOG.warn(
+                    "this node has applied entries of the old cluster after the takeover was decided, so it cannot go on");
+        }
+        return applied <= takeover.committedIndex();
+    }
+
+    /**
+     * The command comes before the configuration, and has a lower term. So a member that can be elected has both: see {@link
+     * Formation#firstTerm}.
+     */
+    private static void append(DataFolder folder, Formation formation, Takeover takeover) throws IOException {
+        RaftMeta.write(folder.raft().resolve("meta"), takeover.term());
+        try (SegmentedLog log = SegmentedLog.open(folder.raft().resolve("log"), (index, kind, data) -> {})) {
+            long next = log.lastIndex() + 1;
+            while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {
+                next--; // an attempt before a crash has appended it
+            }
+            log.append(List.of(
+                    record(command(formation, takeover), new LogId(next, formation.firstTerm())),
+                    record(configuration(formation, takeover), new LogId(next + 1, takeover.term()))));
+        }
+    }
+
+    private static long term(SegmentedLog log, long index) throws IOException {
+        LogEntry entry = JRaftLogStorage.decode(log.read(index));
+        if (entry == null) {
+            throw new IOException("the raft log is damaged at index " + index);
+        }
+        return entry.getId().getTerm();
+    }
+
+    private static LogEntry command(Formation formation, Takeover takeover) {
+        Command command =
+                new Command.TakeOver(takeover.bump(), new Membership(0, formation.members(), takeover.removed()));
+        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+        entry.setData(ByteBuffer.wrap(
+                ProposalCodec.encode(new Proposal(takeover.time().toEpochMilli(), command))));
+        return entry;
+    }
+
+    private static LogEntry configuration(Formation formation, Takeover takeover) {
+        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
+        entry.setPeers(formation.members().stream()
+                .filter(member -> takeover.voters().contains(member.id()))
+                .map(member -> PeerIds.of(Survey.address(member)))
+                .toList());
+        return entry;
+    }
+
+    private static LogRecord record(LogEntry entry, LogId id) {
+        entry.setId(id);
+        entry.setChecksum(entry.checksum());
+        return JRaftLogStorage.record(entry);
+    }
+}

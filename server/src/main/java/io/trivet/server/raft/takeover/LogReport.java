@@ -1,0 +1,104 @@
+package io.trivet.server.raft.takeover;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.Membership;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * How far a member's log goes, and what it says about the cluster.
+ *
+ * @param id the member's name
+ * @param instance its data folder
+ * @param peer its name in JRaft's configuration
+ * @param voters those in its log's last configuration, by their names in JRaft
+ * @param oldVoters those before, while a change is under way; otherwise empty
+ * @param membership the last that its log has
+ * @param term the latest that it has seen
+ * @param committed the last entry that it knows to be committed
+ * @param tail the last entry of each term behind that one, oldest first
+ * @param revision that of its store
+ * @param age how long ago its data is known to have been up to date
+ * @param hasLeader whether it leads, or hears a leader
+ * @param shortage why it has no space for more data; empty when it has
+ */
+record LogReport(
+        String id,
+        String instance,
+        String peer,
+        List<String> voters,
+        List<String> oldVoters,
+        Membership membership,
+        long term,
+        LogId committed,
+        List<LogId> tail,
+        long revision,
+        Duration age,
+        boolean hasLeader,
+        String shortage) {
+    private static final int VERSION = 1;
+
+    /** The last entry of the log. */
+    LogId last() {
+        return tail.isEmpty() ? committed : tail.get(tail.size() - 1);
+    }
+
+    /**
+     * Whether the log has a committed entry. One leader has appended all entries of a term, so a log that has one of them has those
+     * before it (Ongaro's dissertation, 3.5).
+     */
+    boolean has(LogId entry) {
+        return entry.getIndex() <= committed.getIndex()
+                || tail.stream()
+                        .anyMatch(last -> last.getTerm() == entry.getTerm() && last.getIndex() >= entry.getIndex());
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(1 << 10)
+                .unsignedByte(VERSION)
+                .text(id)
+                .text(instance)
+                .text(peer)
+                .list(voters, (voter, to) -> to.text(voter))
+                .list(oldVoters, (voter, to) -> to.text(voter))
+                .bytes(membership.encode())
+                .counter(term);
+        write(committed, out);
+        return out.list(tail, LogReport::write)
+                .counter(revision)
+                .counter(age.toMillis())
+                .bool(hasLeader)
+                .text(shortage)
+                .toBytes();
+    }
+
+    private static void write(LogId entry, ByteWriter out) {
+        out.counter(entry.getIndex()).counter(entry.getTerm());
+    }
+
+    static LogReport decode(byte[] bytes) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a member's report on its log");
+        in.version(VERSION);
+        return new LogReport(
+                in.text(),
+                in.text(),
+                in.text(),
+                in.list(Integer.BYTES, ByteReader::text),
+                in.list(Integer.BYTES, ByteReader::text),
+                Membership.decode(in.bytes()),
+                in.counter(),
+                entry(in),
+                in.list(2 * Long.BYTES, LogReport::entry),
+                in.counter(),
+                Duration.ofMillis(in.counter()),
+                in.bool(),
+                in.text());
+    }
+
+    private static LogId entry(ByteReader in) {
+        return new LogId(in.counter(), in.counter());
+    }
+}

@@ -1,0 +1,45 @@
+package io.trivet.server.raft.takeover;
+
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node can say of itself at once, to a node of any formation.
+ *
+ * @param identity that of its data folder
+ * @param hasLeader whether it leads, or hears a leader
+ */
+record Presence(NodeIdentity identity, boolean hasLeader) {
+    private static final int VERSION = 1;
+
+    /** Whether the node is part of a formation. */
+    boolean isOf(Formation formation) {
+        Formation own = identity.formation();
+        return own != null && own.id().equals(formation.id());
+    }
+
+    /** The node's formation, if it has taken over from this one. */
+    @Nullable Formation successorOf(Formation formation) {
+        Formation own = identity.formation();
+        return own != null && own.succeeds(formation) ? own : null;
+    }
+
+    byte[] encode() throws IOException {
+        return new ByteWriter(1 << 10)
+                .unsignedByte(VERSION)
+                .bytes(identity.encode())
+                .bool(hasLeader)
+                .toBytes();
+    }
+
+    static Presence decode(byte[] bytes) throws IOException {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a node's presence");
+        in.version(VERSION);
+        return new Presence(NodeIdentity.decode(in.bytes()), in.bool());
+    }
+}

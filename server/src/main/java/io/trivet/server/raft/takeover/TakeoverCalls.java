@@ -1,0 +1,89 @@
+package io.trivet.server.raft.takeover;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.peer.PeerRequest.Kind;
+import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.PeerTransport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of a takeover to members, this node among them. Thread-safe; nothing blocks. */
+final class TakeoverCalls {
+    /** For an answer that needs no disk. A member that is silent for so long counts as lost. */
+    static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** For an answer that needs the disk, which may have to read a whole log. */
+    private static final Duration DISK_PATIENCE = Duration.ofSeconds(20);
+
+    private static final byte[] NOTHING = {};
+
+    private final Scheduler scheduler;
+    private final PeerTransport transport;
+    private final Address self;
+    private final BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here;
+
+    /** @param here answers for this node, which may not reach its own address from behind NAT */
+    TakeoverCalls(
+            Scheduler scheduler,
+            PeerTransport transport,
+            Address self,
+            BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
+        this.scheduler = scheduler;
+        this.transport = transport;
+        this.self = self;
+        this.here = here;
+    }
+
+    /** Completes with null when the node does not answer in time, or is of an earlier release. */
+    CompletableFuture<@Nullable Presence> presence(Address of, Deadline deadline) {
+        return ask(of, Kind.PRESENCE, NOTHING, deadline, Presence::decode)
+                .<@Nullable Presence>handle((presence, failure) -> presence);
+    }
+
+    /** Whether a node answers as a member of this node's formation. Nodes of all releases do. */
+    CompletableFuture<Boolean> isMember(Address at, Deadline deadline) {
+        return ask(at, Kind.STATUS, NOTHING, deadline, body -> true).exceptionally(failure -> false);
+    }
+
+    CompletableFuture<LogReport> report(Address of) {
+        return ask(of, Kind.REPORT_LOG, NOTHING, Deadline.after(DISK_PATIENCE, scheduler), LogReport::decode);
+    }
+
+    /**
+     * Has a member go on in another formation.
+     *
+     * @param bearer has the formation
+     * @return the member's presence afterwards; it may have followed another takeover before
+     */
+    CompletableFuture<Presence> takeOver(Address member, NodeIdentity bearer, boolean decides) throws IOException {
+        Deadline deadline = Deadline.after(decides ? DISK_PATIENCE : PATIENCE, scheduler);
+        return ask(member, Kind.TAKE_OVER, bearer.encode(), deadline, Presence::decode);
+    }
+
+    private interface Decoder<T> {
+        T decode(byte[] body) throws IOException;
+    }
+
+    private <T> CompletableFuture<T> ask(Address to, Kind kind, byte[] body, Deadline deadline, Decoder<T> decoder) {
+        CompletableFuture<PeerResponse> answer = to.equals(self) && kind.isOfTakeover()
+                ? here.apply(kind, body)
+                : transport.ask(to, kind, body, deadline);
+        return answer.thenApply(response -> {
+            try {
+                if (response.result() == PeerResponse.Result.OK) {
+                    return decoder.decode(response.body());
+                }
+            } catch (IOException e) {
+                throw FailureException.unknown(to + " has answered something unreadable: " + e.getMessage());
+            }
+            throw FailureException.noLeader(to + " has refused: " + response.message());
+        });
+    }
+}
