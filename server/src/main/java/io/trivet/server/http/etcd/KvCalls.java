@@ -113,7 +113,9 @@ final class KvCalls {
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }
         return lists.read(range, filter, options, request.executor(), reader -> {
-            if (options.revision() > 0 && options.revision() <= lists.compactedRevision()) {
+            // The current revision is always readable, also right after a takeover or a restore has compacted up to it.
+            long revision = options.revision();
+            if (revision > 0 && revision <= lists.compactedRevision() && revision < lists.revision()) {
                 throw EtcdErrors.COMPACTED.exception(); // our own API may still have the last state of that past
             }
             return LongRange.read(reader, longRanges);

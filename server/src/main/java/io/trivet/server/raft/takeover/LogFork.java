@@ -83,9 +83,15 @@ public final class LogFork {
             while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {
                 next--; // an attempt before a crash has appended it
             }
+            // JRaft tells the state machine of a configuration only by its joint entry, and a lone voter elects itself
+            // at once
+            // only after the final one.
+            LogEntry joint = configuration(formation, takeover);
+            joint.setOldPeers(joint.getPeers());
             log.append(List.of(
                     record(command(formation, takeover), new LogId(next, formation.firstTerm())),
-                    record(configuration(formation, takeover), new LogId(next + 1, takeover.term()))));
+                    record(joint, new LogId(next + 1, takeover.term())),
+                    record(configuration(formation, takeover), new LogId(next + 2, takeover.term()))));
         }
     }
 

@@ -1,0 +1,307 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.server.RawHttp.Answer;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.folder.Takeover;
+import io.trivet.server.raft.takeover.LogFork;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+/** The members that are left become a cluster of their own. The voters are called a, and the observers b. */
+class TakeoverTest extends ChangingCluster {
+    private static final String PATH = "/v1/cluster/takeover";
+    private static final long BILLION = 1_000_000_000;
+    private static final String ROOT = "a-root-token-for-the-takeover";
+
+    @Test
+    void when_theVotersAreLost_then_theObserversGoOnAndTheVotersStayOut() throws Exception {
+        startSites(List.of("a1", "a2"), List.of("b1", "b2", "b3"));
+        String lease = json(decided(() -> post("a1", "/v1/leases", "{\"ttl\":\"1h\"}")))
+                .path("id")
+                .asText();
+        assertEquals("409 majority_answers", told(takeOver("b1", "a1", "a2")));
+        stop("b1");
+        write("a1", "late", "b1 lacks it");
+        await(() -> get("b3", "/v1/kv/late").status() == 200);
+        long revision = status("b3").path("revision").asLong();
+        stop("b2");
+        stop("a2");
+        stop("a1");
+        start("b1", "a1", "a2", "b1");
+        start("b2", "a1", "a2", "b2");
+
+        JsonNode plan =
+                json(await(() -> get("b1", PATH), answer -> answer.text().contains("\"b1\",\"b2\",\"b3\"")));
+        assertEquals(revision, plan.path("revision").asLong());
+        assertEquals("[\"a1\",\"a2\"]", plan.path("lost").toString());
+        assertFalse(plan.path("newest").asText().equals("b1") || status("b1").has("takeover"));
+
+        List<CompletableFuture<JsonNode>> atOnce = List.of("b1", "b2", "b3").stream()
+                .map(id -> CompletableFuture.supplyAsync(() -> takenOver(id, "a2", "a1"), OwnThread::run))
+                .toList();
+        JsonNode done = atOnce.get(0).join();
+        atOnce.forEach(answer -> assertEquals(done, answer.join()));
+        awaitVoters("b1", "b2", "b3");
+        for (String id : List.of("b1", "b2", "b3")) {
+            assertEquals("b1 lacks it", read(id, "late"));
+            assertEquals(done, status(id).path("takeover"));
+            assertEquals(done, takenOver(id, "a1", "a2"));
+        }
+        long raised = status("b1").path("revision").asLong();
+        assertTrue(raised >= revision + BILLION);
+        assertEquals("410 compacted", told(decided(() -> get("b2", "/v1/kv/late?revision=" + revision))));
+        String page = "{\"key\":\"YQ==\",\"range_end\":\"eg==\",\"revision\":" + raised + "}";
+        assertEquals(200, decided(() -> post("b2", "/v3/kv/range", page)).status());
+        assertEquals(200, decided(() -> get("b2", "/v1/leases/" + lease)).status());
+        write("b1", "new", "only at b");
+
+        start("a1", "a1", "a2");
+        start("a2", "a1", "a2");
+        for (String id : List.of("a1", "a2")) {
+            String advice = removed(id);
+            assertTrue(advice.contains("after revision " + revision) && advice.endsWith("member add " + id), advice);
+            assertTrue(nodes.get(id).node().isCompletedExceptionally(), "it has taken part in Raft");
+            stop(id);
+        }
+        assertTrue(refusal("a1", "a1", "a2").contains("since the takeover of"));
+
+        TestNode.deleteTree(folder.resolve("a1"));
+        start("a1", "a1", "b1", "b2", "b3");
+        assertAdded("b1", "a1");
+        awaitVoters("a1", "b1", "b2", "b3");
+        assertEquals("only at b", read("a1", "new"));
+        assertEquals("409 majority_answers", told(takeOver("b1", "a1", "a2")));
+    }
+
+    @Test
+    void when_oneVoterIsLeftAndHasCrashed_then_itIsAClusterOfOneWithItsWholeLog() throws Exception {
+        startAll("a1", "a2");
+        write("a1", "k", "acknowledged");
+        await(() -> addObserver("a1", "b1").status() < 500 && roles("a1").containsKey("b1"));
+        Path crashed = folder.resolve("crashed");
+        TestNode.copyAsCrashed(folder.resolve("a1"), crashed);
+        stopAll();
+        TestNode.deleteTree(folder.resolve("a1"));
+        Files.move(crashed, folder.resolve("a1"));
+        start("a1", "a1", "a2");
+
+        // Only its log knows the observer, as its store has lost all that was in memory.
+        Answer refused = await(() -> takeOver("a1", "a2"), TakeoverTest::isSettled);
+        assertTrue(refused.text().contains("do not answer either: b1;"), refused::text);
+        takenOver("a1", "a2", "b1");
+        awaitVoters("a1");
+        assertEquals("acknowledged", read("a1", "k"));
+    }
+
+    /** The decision is on the source's disk alone, and its first attempt at the log ended before the data folder has noted that. */
+    @Test
+    void when_allCrashRightAfterTheDecision_then_theTakeoverFinishesByItself() throws Exception {
+        startSites(List.of("a1"), List.of("b1", "b2", "b3"));
+        write("a1", "k", "before");
+        await(() -> read("b1", "k").equals("before"));
+        long committed =
+                status("b1").path("members").path(0).path("committed_index").asLong();
+        stop("b1");
+        stop("b2");
+        write("a1", "k", "only a1 and b3 have it");
+        await(() -> read("b3", "k").startsWith("only"));
+        stopAll();
+        decide("b1", committed, "b1", "b2", "b3");
+        try (DataFolder source = DataFolder.stopped(folder.resolve("b1"));
+                Store store = Store.open(source.store(), clusterId, new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
+            NodeIdentity decided = source.identity();
+            LogFork.complete(source, store);
+            source.update(decided);
+        }
+
+        start("b2", "a1", "b2");
+        start("b1", "a1", "b1");
+        awaitReady("b1", "b2");
+        assertEquals("before", read("b2", "k"));
+        assertEquals(1, status("b2").path("revision").asLong() / BILLION, "how often the revision was raised");
+
+        start("b3", "a1", "b3");
+        assertTrue(removed("b3").endsWith("member replace b3"), "it has applied what the others lack");
+    }
+
+    @Test
+    void when_theSourceIsLostRightAfterItsDecision_then_theOthersTakeOverFromIt() throws Exception {
+        startSites(List.of("a1"), List.of("b1", "b2"));
+        write("a1", "k", "v");
+        await(() -> read("b2", "k").equals("v"));
+        stopAll();
+        decide("b1", Long.MAX_VALUE, "b1", "b2");
+        Formation first;
+        try (DataFolder source = DataFolder.stopped(folder.resolve("b1"));
+                DataFolder told = DataFolder.stopped(folder.resolve("b2"))) {
+            first = source.identity().formation();
+            told.update(told.identity().admitted(first).with(State.TAKING_OVER, NodeIdentity.EMPTY));
+        }
+        start("b2", "a1", "b2");
+
+        assertEquals(first.id(), takenOver("b2", "a1").path("id").asText());
+        takenOver("b2", "b1");
+        awaitVoters("b2");
+        assertEquals("v", read("b2", "k"));
+        start("b1", "a1", "b1");
+        start("a1", "a1");
+        assertTrue(removed("b1").contains("b2 are the cluster") && removed("a1").contains("b2 are the cluster"));
+    }
+
+    @Test
+    void when_theOldMajorityRanOnItsOwn_then_itEndsOnceItReachesTheNewCluster() throws Exception {
+        startSites(List.of("a1"), List.of("b1"));
+        stop("a1");
+        takenOver("b1", "a1");
+        write("b1", "k", "at b");
+        stop("b1");
+        start("a1", "a1");
+        write("a1", "k", "at a");
+
+        start("b1", "a1", "b1");
+        assertTrue(removed("a1").contains("since the takeover of"));
+        assertEquals("at b", read("b1", "k"));
+    }
+
+    @Test
+    void when_tokensAreOn_then_aTakeoverNeedsOneThatMayOperate() throws Exception {
+        startSites(List.of("a1"), List.of("b1"));
+        stopAll();
+        settings.add("auth.root_token=" + ROOT);
+        settings.add("raft.election_timeout=500ms");
+        start("a1", "a1");
+        start("b1", "a1", "b1");
+        String reader = token("{\"access\":\"read\",\"prefix\":\"\"}");
+        String operator = token("{\"access\":\"operate\"}");
+        await(() -> as(operator, "GET", "/v1/auth/tokens/self", "").status() == 200);
+        stop("a1");
+
+        String lost = "{\"lost\":[\"a1\"]}";
+        assertEquals("401 unauthenticated", told(post("b1", PATH, lost)));
+        assertEquals("403 forbidden", told(as(reader, "POST", PATH, lost)));
+        assertEquals("400 invalid_json", told(as(operator, "POST", PATH, "{\"lost\":\"a1\"}")));
+        assertEquals("400 invalid_json", told(as(operator, "POST", PATH, "{\"lost\":[1]}")));
+        assertFalse(json(as(reader, "GET", "/v1/cluster", "")).has("takeover"));
+        await(() -> as(operator, "POST", PATH, lost).status() == 200);
+        await(() -> as(reader, "GET", "/v1/kv/none", "").status() == 404);
+    }
+
+    // ------------------------------------------------------------------ helpers
+
+    private void startSites(List<String> voters, List<String> observers) throws Exception {
+        startAll(voters.toArray(String[]::new));
+        for (String id : observers) {
+            List<String> listed = new ArrayList<>(voters);
+            listed.add(id);
+            await(() -> addObserver(voters.get(0), id).status() == 201
+                    || roles(voters.get(0)).containsKey(id));
+            start(id, listed.toArray(String[]::new));
+        }
+        awaitReady(observers.toArray(String[]::new));
+    }
+
+    /** Leaves the folder of a stopped node as its decision to take over from a1 does. */
+    private void decide(String source, long committedIndex, String... ids) throws Exception {
+        List<Member> members = new ArrayList<>();
+        for (String id : ids) {
+            try (DataFolder data = DataFolder.stopped(folder.resolve(id))) {
+                Address at = address(id);
+                members.add(new Member(id, data.identity().instance(), at.raft(), "127.0.0.1:" + at.http()));
+            }
+        }
+        try (DataFolder data = DataFolder.stopped(folder.resolve(source))) {
+            Takeover takeover = new Takeover(
+                    Instant.now(),
+                    List.of(data.identity().formation().id()),
+                    source,
+                    List.of(ids),
+                    List.of("a1"),
+                    List.of(),
+                    committedIndex,
+                    1,
+                    Duration.ZERO,
+                    1_000);
+            Formation formation = new Formation(NodeIdentity.random(), members, takeover);
+            data.update(data.identity().admitted(formation).with(State.TAKING_OVER, NodeIdentity.EMPTY));
+        }
+    }
+
+    private Answer takeOver(String node, String... lost) throws Exception {
+        return post(node, PATH, JSON.writeValueAsString(Map.of("lost", lost)));
+    }
+
+    private JsonNode takenOver(String node, String... lost) {
+        try {
+            Answer answer = await(() -> takeOver(node, lost), TakeoverTest::isSettled);
+            assertEquals(200, answer.status(), answer::text);
+            return json(answer);
+        } catch (Exception e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private static boolean isSettled(Answer answer) {
+        return isDecided(answer) && !answer.text().contains("not_settled");
+    }
+
+    /** Waits until these are all members, and each serves and sees all vote. */
+    private void awaitVoters(String... ids) throws Exception {
+        for (String id : ids) {
+            await(() -> {
+                Map<String, String> roles = roles(id);
+                return List.copyOf(roles.keySet()).equals(List.of(ids))
+                        && roles.containsValue("leader")
+                        && List.of("leader", "follower").containsAll(roles.values());
+            });
+        }
+        awaitReady(ids);
+    }
+
+    private void write(String node, String key, String value) throws Exception {
+        await(() -> put(node, key, value).status() < 300);
+    }
+
+    private String read(String node, String key) throws Exception {
+        return decided(() -> get(node, "/v1/kv/" + key)).text();
+    }
+
+    private JsonNode status(String node) throws Exception {
+        return json(decided(() -> get(node, "/v1/cluster")));
+    }
+
+    private static JsonNode json(Answer answer) throws Exception {
+        return JSON.readTree(answer.body());
+    }
+
+    private String token(String permission) throws Exception {
+        return json(decided(() -> as(ROOT, "POST", "/v1/auth/tokens", "{\"allow\":[" + permission + "]}")))
+                .path("token")
+                .asText();
+    }
+
+    private Answer as(String token, String method, String path, String body) throws Exception {
+        return RawHttp.exchange(
+                address("b1").http(),
+                method + " " + path + END + "Authorization: Bearer " + token + "\r\nContent-Length: " + body.length()
+                        + "\r\n\r\n" + body);
+    }
+}

@@ -1,0 +1,283 @@
+package io.trivet.server.raft.takeover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.Takeover;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The voters are a1 to a3, and the observers b1 to b3, unless a test says otherwise. */
+class TakeoverPlanTest {
+    private static final Instant NOW = Instant.parse("2026-12-20T03:04:21Z");
+    private static final Set<String> SITE_A = Set.of("a1", "a2", "a3");
+
+    private Formation own = new Formation("old", List.of());
+    private List<String> members = List.of("a1", "a2", "a3", "b1", "b2", "b3");
+    private final List<Report> reports = new ArrayList<>();
+    private List<String> starting = List.of();
+    private List<String> tooOld = List.of();
+
+    /** What a member reports. */
+    private final class Report {
+        private final String id;
+        private String instance;
+        private List<String> known = members;
+        private List<String> voters = List.of("a1", "a2", "a3");
+        private List<String> oldVoters = List.of();
+        private final LogId committed;
+        private final List<LogId> tail;
+        private Duration age = Duration.ofSeconds(30);
+        private boolean hasLeader;
+        private String shortage = "";
+
+        Report(String id, LogId committed, LogId... tail) {
+            this.id = id;
+            this.instance = "folder of " + id;
+            this.committed = committed;
+            this.tail = List.of(tail);
+            reports.add(this);
+        }
+
+        /** As it arrives from another node. */
+        LogReport sent() {
+            List<Member> all = known.stream()
+                    .map(name -> new Member(name, "folder of " + name, name + ":7001", name + ":8001"))
+                    .toList();
+            Membership membership = new Membership(2, all, List.of("removed before"));
+            return LogReport.decode(new LogReport(
+                            id,
+                            instance,
+                            id,
+                            voters,
+                            oldVoters,
+                            membership,
+                            5,
+                            committed,
+                            tail,
+                            10 * committed.getIndex(),
+                            age,
+                            hasLeader,
+                            shortage)
+                    .encode());
+        }
+    }
+
+    private Report upTo(String id, long index) {
+        return new Report(id, new LogId(index, 2));
+    }
+
+    private void siteB() {
+        Stream.of("b1", "b2", "b3").forEach(id -> upTo(id, 100));
+    }
+
+    private Formation plan(Set<String> lost) {
+        List<LogReport> sent = reports.stream().map(Report::sent).toList();
+        return TakeoverPlan.make(new Survey.Result(sent, starting, tooOld, null), own, "b1", lost, NOW);
+    }
+
+    private String refusal(Set<String> lost) {
+        Failure failure = assertThrows(FailureException.class, () -> plan(lost)).failure();
+        String code =
+                failure instanceof Failure.Conflict conflict ? conflict.code() : ((Failure.Missing) failure).code();
+        return code + ": " + failure.detail();
+    }
+
+    private void assertRefused(String beginning, Set<String> lost) {
+        String refusal = refusal(lost);
+        assertTrue(refusal.startsWith(beginning), refusal);
+    }
+
+    @Test
+    void when_theVotersAreLost_then_theObserversGoOnWithTheNewestLog() {
+        upTo("b1", 100);
+        new Report("b2", new LogId(99, 2), new LogId(103, 2));
+        upTo("b3", 101).age = Duration.ofSeconds(12);
+
+        Formation formation = plan(SITE_A);
+
+        assertEquals(
+                new Takeover(
+                        NOW,
+                        List.of("old"),
+                        "b2",
+                        List.of("b2", "b3", "b1"),
+                        List.of("a1", "a2", "a3"),
+                        List.of("removed before", "folder of a1", "folder of a2", "folder of a3"),
+                        101,
+                        1010,
+                        Duration.ofSeconds(12),
+                        1005),
+                formation.takeover());
+        assertEquals(
+                Stream.of("b1", "b2", "b3")
+                        .map(id -> new Member(id, "folder of " + id, id + ":7001", id + ":8001"))
+                        .toList(),
+                formation.members());
+        assertEquals(1_012_000_000, formation.takeover().bump());
+    }
+
+    @Test
+    void when_aFormationIsNotedInADataFolder_then_itIsReadAsItWas() throws Exception {
+        members = IntStream.range(0, 12).mapToObj(i -> "b" + i).toList();
+        members.stream().skip(1).forEach(id -> upTo(id, 100));
+        NodeIdentity identity = NodeIdentity.fresh("b1", "c").admitted(plan(Set.of("b0")));
+
+        assertEquals(identity, NodeIdentity.decode(identity.encode()));
+    }
+
+    @Test
+    void when_logsAreEqual_then_theOrderOfTheAnswersDoesNotChooseTheSource() {
+        Stream.of("b3", "b1", "b2").forEach(id -> upTo(id, 100));
+        assertEquals("b1", plan(SITE_A).takeover().source());
+    }
+
+    @Test
+    void when_theLatestTermLacksWhatAnotherMemberHasApplied_then_itIsNotTheSource() {
+        new Report("b1", new LogId(10, 1), new LogId(11, 3));
+        new Report("b2", new LogId(11, 2));
+        new Report("b3", new LogId(10, 1));
+        assertEquals("b2", plan(SITE_A).takeover().source());
+    }
+
+    @Test
+    void when_theNewestLogWasNotAppliedSinceACrash_then_itIsTheSourceAllTheSame() {
+        new Report("b1", new LogId(50, 1));
+        new Report("b2", new LogId(0, 0), new LogId(60, 1), new LogId(70, 2));
+        new Report("b3", new LogId(65, 2));
+        assertEquals("b2", plan(SITE_A).takeover().source());
+    }
+
+    @Test
+    void when_membersAreFarBehindOrEmpty_then_theyVoteOnlyLater() {
+        upTo("b1", 20_000);
+        upTo("b2", 9_999);
+        new Report("b3", new LogId(0, 0));
+        Formation formation = plan(SITE_A);
+        assertEquals(List.of("b1"), formation.takeover().voters());
+        assertTrue(formation.members().stream().noneMatch(Member::observer));
+    }
+
+    @Test
+    void when_moreThanNineAreLeft_then_theRestObserves() {
+        members = IntStream.range(0, 12).mapToObj(i -> "b" + i).toList();
+        IntStream.range(1, 12).forEach(i -> upTo("b" + i, 100 + i));
+        Formation formation = plan(Set.of("b0"));
+        assertEquals(
+                List.of("b1", "b2"),
+                formation.members().stream()
+                        .filter(Member::observer)
+                        .map(Member::id)
+                        .toList());
+        assertEquals(9, formation.takeover().voters().size());
+    }
+
+    @Test
+    void when_theAskedNodeIsBehind_then_theMembersOfTheNewestLogCount() {
+        upTo("b1", 50).known = List.of("a1", "a2", "a3", "b1");
+        upTo("b2", 100);
+        assertEquals(List.of("a1", "a2", "a3", "b3"), plan(null).takeover().lost());
+    }
+
+    @Test
+    void when_aMemberAnswersWithAFolderThatWasReplaced_then_itIsLost() {
+        siteB();
+        reports.get(2).instance = "an earlier folder";
+        assertEquals(List.of("a1", "a2", "a3", "b3"), plan(null).takeover().lost());
+    }
+
+    @Test
+    void when_aTakeoverFollowsAnother_then_itSucceedsBothWithAHigherTerm() {
+        siteB();
+        Formation first = own;
+        own = plan(SITE_A);
+        Formation second = plan(SITE_A);
+        assertTrue(second.succeeds(own) && second.succeeds(first));
+        assertTrue(second.firstTerm() > own.takeover().term());
+    }
+
+    @Test
+    void when_aClockIsWrongByCenturies_then_revisionsStayExactInJson() {
+        siteB();
+        reports.forEach(report -> report.age = Duration.ofDays(365_000));
+        assertTrue(10 * plan(SITE_A).takeover().bump() < 1L << 53);
+    }
+
+    @Test
+    void when_aMajorityOfTheVotersAnswers_then_itIsRefusedWhateverIsNamed() {
+        siteB();
+        upTo("a1", 90);
+        assertEquals(List.of("a2", "a3"), plan(null).takeover().lost());
+        upTo("a3", 80);
+        assertRefused("majority_answers: a majority of the voters answers (a1, a3)", SITE_A);
+        assertRefused("majority_answers", Set.of("a2"));
+        assertRefused("majority_answers", null);
+    }
+
+    @Test
+    void when_theVotersWereChanging_then_bothSetsNeedAMajority() {
+        siteB();
+        Report voter = upTo("a1", 100);
+        voter.voters = List.of("a1", "b1", "b2");
+        voter.oldVoters = List.of("a1", "a2", "a3");
+        assertEquals(List.of("a2", "a3"), plan(null).takeover().lost());
+        voter.oldVoters = List.of("a1", "a2", "b1");
+        assertRefused("majority_answers", null);
+    }
+
+    @Test
+    void when_onlyAnOutdatedLogHasAMajority_then_thereIsATakeover() {
+        upTo("b1", 100);
+        upTo("b2", 100);
+        upTo("b3", 20).voters = List.of("b1", "b2", "b3");
+        assertEquals("b1", plan(SITE_A).takeover().source());
+    }
+
+    @Test
+    void when_theNamesAreNotThoseOfTheSilentMembers_then_itIsRefused() {
+        siteB();
+        assertRefused("unknown_member: there is no member A3; the members are a1, a2", Set.of("a1", "a2", "A3"));
+        assertRefused("lost_differs: these members do not answer either: a2, a3;", Set.of("a1"));
+        assertRefused("lost_differs: b2 is named as lost, but it answers", Set.of("a1", "a2", "a3", "b2"));
+    }
+
+    @Test
+    void when_aMemberCannotTakePart_then_itIsRefused() {
+        siteB();
+        reports.get(1).shortage = "its disk is full";
+        assertRefused("no_space: b2 has no space: its disk is full", SITE_A);
+        reports.get(2).hasLeader = true;
+        assertRefused("not_settled: b3 still has a leader", SITE_A);
+        starting = List.of("a2");
+        assertRefused("not_settled: a2 is starting", SITE_A);
+        tooOld = List.of("a1");
+        assertRefused("node_too_old", SITE_A);
+    }
+
+    @Test
+    void when_theAskedNodeWasRemoved_then_itIsRefused() {
+        upTo("b1", 50);
+        upTo("b2", 100).known = List.of("a1", "a2", "a3", "b2");
+        assertRefused("left_out: b1 is no member any more", SITE_A);
+    }
+
+    @Test
+    void when_noMemberHasData_then_itIsRefused() {
+        new Report("b1", new LogId(0, 0));
+        assertRefused("no_data", null);
+    }
+}
