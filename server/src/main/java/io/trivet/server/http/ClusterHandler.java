@@ -13,11 +13,14 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.service.ClusterService;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The state of the node and of its cluster, and changes of the members and the leader. */
 final class ClusterHandler {
@@ -55,14 +58,14 @@ final class ClusterHandler {
                 .put("revision", status.revision())
                 .put("level", status.level());
         ArrayNode members = body.putArray("members");
-        status.members().forEach(view -> member(members.addObject(), view));
+        status.members().forEach(view -> member(members.addObject(), view, status.behind(view)));
         if (cluster.formation().takeover() != null) {
             body.set("takeover", TakeoverHandler.decided(cluster.formation()));
         }
         return body;
     }
 
-    private static void member(ObjectNode node, MemberView view) {
+    private static void member(ObjectNode node, MemberView view, @Nullable Duration behind) {
         MemberStatus status = view.status();
         node.put("id", view.member().id())
                 .put("raft", view.member().raft().toString())
@@ -81,6 +84,7 @@ final class ClusterHandler {
                     .put("version", status.version())
                     .put("level", status.level());
         }
+        node.put("behind_seconds", behind == null ? null : BigDecimal.valueOf(behind.toMillis(), 3));
         if (view.observer()) {
             node.put(OBSERVER, true);
         }

@@ -163,6 +163,11 @@ public final class Metrics implements AutoCloseable {
                 .register(registry);
     }
 
+    /** Removes the gauge with these labels. */
+    public void remove(String name, String... labels) {
+        registry.find(name).tags(labels).gauges().forEach(registry::remove);
+    }
+
     /**
      * A number that only grows, and is read as by {@link #gauge}.
      *

@@ -251,6 +251,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             });
             RaftMetrics raftMetrics = new RaftMetrics(metrics);
             raftMetrics.register(context, storage, store);
+            context.behind().start(reads::staleness);
+            timer.every(MemberMonitor.INTERVAL, new BehindMetrics(context, metrics));
             LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
             timer.every(
                     MemberMonitor.INTERVAL,

@@ -88,7 +88,7 @@ public final class ClusterAdmin {
 
     /** What this node says of itself. */
     public MemberStatus own() {
-        return context.status().get();
+        return context.status().brief();
     }
 
     /** The members, as this node knows them. */

@@ -34,14 +34,22 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private final Members members;
     private final PeerTransport transport;
     private final OwnStatus ownStatus;
+    private final TimeBehind behind;
 
     /** @param self the id of this node */
-    ClusterProbe(Scheduler scheduler, String self, Members members, PeerTransport transport, OwnStatus ownStatus) {
+    ClusterProbe(
+            Scheduler scheduler,
+            String self,
+            Members members,
+            PeerTransport transport,
+            OwnStatus ownStatus,
+            TimeBehind behind) {
         this.scheduler = scheduler;
         this.self = self;
         this.members = members;
         this.transport = transport;
         this.ownStatus = ownStatus;
+        this.behind = behind;
     }
 
     /** The status of all members. Never fails: a member that does not answer within half a second is unreachable. */
@@ -49,10 +57,11 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     public CompletableFuture<ClusterStatus> ask() {
         MemberStatus own = ownStatus.get();
         List<Member> asked = members.list();
+        behind.retain(asked.stream().map(Member::id).toList());
         Deadline deadline = Deadline.after(TIMEOUT, scheduler);
         List<CompletableFuture<MemberStatus>> answers = asked.stream()
                 .map(member ->
-                        member.id().equals(self) ? CompletableFuture.completedFuture(own) : ask(member, deadline))
+                        member.id().equals(self) ? CompletableFuture.completedFuture(own) : measure(member, deadline))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> combine(
@@ -71,6 +80,14 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     public MemberStatus statusOf(io.trivet.statemachine.command.Member member) {
         return ask(Members.addressed(member), Deadline.after(TIMEOUT, scheduler))
                 .join();
+    }
+
+    /** Measures the member when its own answer arrives, as the slowest answer may take half a second longer. */
+    private CompletableFuture<MemberStatus> measure(Member member, Deadline deadline) {
+        return ask(member, deadline).thenApply(status -> {
+            behind.answered(member.id(), status);
+            return status;
+        });
     }
 
     private CompletableFuture<MemberStatus> ask(Member member, Deadline deadline) {

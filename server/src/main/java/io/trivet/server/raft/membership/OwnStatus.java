@@ -6,6 +6,8 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
+import java.time.Duration;
+import java.util.Map;
 
 /** This node's status, as it reports it to other members. Thread-safe; does not block. */
 public final class OwnStatus implements OwnCondition {
@@ -17,6 +19,7 @@ public final class OwnStatus implements OwnCondition {
     private final String version;
     private final boolean holdsLevel;
     private final RaftStorage storage;
+    private final TimeBehind behind;
 
     /**
      * @param founder whether this node was one of those that formed the cluster
@@ -31,7 +34,8 @@ public final class OwnStatus implements OwnCondition {
             Store store,
             String version,
             boolean holdsLevel,
-            RaftStorage storage) {
+            RaftStorage storage,
+            TimeBehind behind) {
         this.node = node;
         this.raftState = raftState;
         this.leadership = leadership;
@@ -40,6 +44,7 @@ public final class OwnStatus implements OwnCondition {
         this.version = version;
         this.holdsLevel = holdsLevel;
         this.storage = storage;
+        this.behind = behind;
     }
 
     @Override
@@ -58,6 +63,15 @@ public final class OwnStatus implements OwnCondition {
     }
 
     public MemberStatus get() {
+        return status(behind.known());
+    }
+
+    /** The status without {@link TimeBehind}, which takes a lock. It is for the answers to clients' requests. */
+    MemberStatus brief() {
+        return status(Map.of());
+    }
+
+    private MemberStatus status(Map<String, Duration> known) {
         return new MemberStatus(
                 role(),
                 leadership.term(),
@@ -71,7 +85,8 @@ public final class OwnStatus implements OwnCondition {
                         : Level.NEWEST, // a new cluster has nothing to go back to
                 clusterLevel(),
                 shortage(),
-                storage.loading());
+                storage.loading(),
+                known);
     }
 
     private Role role() {

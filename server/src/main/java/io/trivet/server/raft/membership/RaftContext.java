@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * @param status this node's, as it reports it to the others
  * @param drain lets this node finish its entries before it steps down
  * @param space whether every member has space for more data
+ * @param behind how far this node and the others are behind in time
  */
 public record RaftContext(
         Scheduler scheduler,
@@ -31,7 +32,8 @@ public record RaftContext(
         OwnStatus status,
         ClusterProbe probe,
         LeaderDrain drain,
-        ClusterSpace space) {
+        ClusterSpace space,
+        TimeBehind behind) {
     /**
      * @param jraft runs already
      * @param version of this software, which other members see
@@ -51,12 +53,20 @@ public record RaftContext(
                 new CachedRaftState(scheduler, jraft, StateLock.forReading(jraft), CachedRaftState.MAX_AGE);
         boolean founder = !members.firstVoters().isEmpty();
         boolean holdsLevel = config.raft().holdLevel();
-        OwnStatus status = new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, storage);
-        ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status);
+        TimeBehind behind = new TimeBehind(
+                scheduler,
+                self,
+                leadership,
+                raftState::committedIndex,
+                () -> raftState.leader() != null,
+                config.raft().freshnessProbeInterval());
+        OwnStatus status =
+                new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, storage, behind);
+        ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status, behind);
         ClusterSpace space = new ClusterSpace(self, status, leadership);
         LeaderDrain drain = new LeaderDrain(scheduler);
         return new RaftContext(
-                scheduler, self, jraft, transport, members, leadership, raftState, status, probe, drain, space);
+                scheduler, self, jraft, transport, members, leadership, raftState, status, probe, drain, space, behind);
     }
 
     /** Asks every member for its status; see {@link ClusterProbe#ask}. */

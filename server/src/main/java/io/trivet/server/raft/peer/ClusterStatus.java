@@ -1,6 +1,7 @@
 package io.trivet.server.raft.peer;
 
 import io.trivet.server.config.NodeConfig.Member;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param members all members, with their status
  */
 public record ClusterStatus(@Nullable String leader, long term, long revision, int level, List<MemberView> members) {
+
+    /** How far a member is behind in time, as the leader says, or else the member itself; null when neither does. */
+    public @Nullable Duration behind(MemberView view) {
+        String id = view.member().id();
+        Duration own = view.status().behind().get(id);
+        for (MemberView other : members) {
+            if (other.member().id().equals(leader)) {
+                return other.status().behind().getOrDefault(id, own);
+            }
+        }
+        return own;
+    }
 
     /**
      * The status of one member.

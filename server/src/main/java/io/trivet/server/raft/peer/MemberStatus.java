@@ -1,6 +1,8 @@
 package io.trivet.server.raft.peer;
 
 import io.trivet.statemachine.command.Level;
+import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterLevel the cluster's, as its store has it
  * @param shortage why it has no disk space for more data; empty when it has
  * @param loading how much of its data has arrived, while the leader sends it or it waits for space
+ * @param behind how far it is behind in time, by node id; a leader adds the others. Unknown figures are missing
  */
 public record MemberStatus(
         Role role,
@@ -29,9 +32,10 @@ public record MemberStatus(
         int level,
         int clusterLevel,
         String shortage,
-        Loading loading) {
+        Loading loading,
+        Map<String, Duration> behind) {
 
-    /** Of a member that receives no snapshot. */
+    /** Of a member that receives no snapshot, and does not tell how far it is behind. */
     public MemberStatus(
             Role role,
             long term,
@@ -54,7 +58,8 @@ public record MemberStatus(
                 level,
                 clusterLevel,
                 shortage,
-                Loading.NONE);
+                Loading.NONE,
+                Map.of());
     }
 
     /**
@@ -80,7 +85,8 @@ public record MemberStatus(
                         level,
                         clusterLevel,
                         shortage,
-                        loading);
+                        loading,
+                        behind);
     }
 
     /** The status of a member that did not answer. */

@@ -11,8 +11,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The bytes of {@link PeerRequest}, {@link PeerResponse} and their contents. Each begins with a format version. */
 public final class PeerCodec {
@@ -89,6 +92,11 @@ public final class PeerCodec {
             out.writeUTF(status.shortage());
             out.writeLong(status.loading().loadedBytes());
             out.writeLong(status.loading().totalBytes());
+            out.writeInt(status.behind().size());
+            for (Map.Entry<String, Duration> member : status.behind().entrySet()) {
+                out.writeUTF(member.getKey());
+                out.writeLong(member.getValue().toMillis());
+            }
         });
     }
 
@@ -108,7 +116,17 @@ public final class PeerCodec {
                 readLevel(in),
                 readLevel(in),
                 in.available() == 0 ? "" : in.readUTF(),
-                in.available() == 0 ? Loading.NONE : new Loading(in.readLong(), in.readLong()));
+                in.available() == 0 ? Loading.NONE : new Loading(in.readLong(), in.readLong()),
+                readBehind(in));
+    }
+
+    /** Builds up to 0.4.0 leave it out. */
+    private static Map<String, Duration> readBehind(DataInputStream in) throws IOException {
+        Map<String, Duration> behind = new HashMap<>();
+        for (int left = in.available() == 0 ? 0 : in.readInt(); left > 0; left--) {
+            behind.put(in.readUTF(), Duration.ofMillis(in.readLong()));
+        }
+        return behind;
     }
 
     public static byte[] encode(Introduction introduction) {

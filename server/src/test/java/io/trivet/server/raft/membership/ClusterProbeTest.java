@@ -7,10 +7,14 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.Role;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +85,23 @@ class ClusterProbeTest {
         assertEquals(
                 PeerId.ANY_PEER,
                 ClusterAdmin.successor(combine(status(Role.LEADER, 3, "a", 12, 12), MemberStatus.UNREACHABLE)));
+    }
+
+    @Test
+    void when_theLeaderDoesNotTellHowFarAMemberIsBehind_then_theMemberDoes() {
+        Duration one = Duration.ofSeconds(1);
+        Duration two = Duration.ofSeconds(2);
+        ClusterStatus cluster = combine(
+                telling(Role.LEADER, Map.of("b", one)),
+                telling(Role.FOLLOWER, Map.of("b", two)),
+                telling(Role.FOLLOWER, Map.of("c", two, "a", two)));
+        assertEquals(
+                Arrays.asList(null, one, two),
+                cluster.members().stream().map(cluster::behind).toList());
+    }
+
+    private static MemberStatus telling(Role role, Map<String, Duration> behind) {
+        return new MemberStatus(role, 3, "a", 1, 1, 0, "test", 2, 1, "", Loading.NONE, behind);
     }
 
     private static ClusterStatus combine(MemberStatus... statuses) {

@@ -12,6 +12,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClusterSpaceTest implements OwnCondition {
@@ -38,7 +39,8 @@ class ClusterSpaceTest implements OwnCondition {
     @Test
     void when_aMemberHasNoSpaceForASnapshot_then_writesGoOn() {
         leadership.started(1);
-        other = new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, "too large", new Loading(0, 100));
+        other = new MemberStatus(
+                Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, "too large", new Loading(0, 100), Map.of());
         assertEquals("", look());
     }
 

@@ -11,9 +11,11 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,7 +72,18 @@ class PeerCodecTest {
     @Test
     void when_statusIsEncoded_then_itComesBackTheSame() throws IOException {
         MemberStatus status = new MemberStatus(
-                Role.FOLLOWER, 3, "node2", 10, 12, 9, "0.1.0", 3, 2, "its disk is full", new Loading(5, 7));
+                Role.FOLLOWER,
+                3,
+                "node2",
+                10,
+                12,
+                9,
+                "0.1.0",
+                3,
+                2,
+                "its disk is full",
+                new Loading(5, 7),
+                Map.of("node1", Duration.ofMillis(1234), "node2", Duration.ZERO));
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }
@@ -82,7 +95,8 @@ class PeerCodecTest {
         assertEquals(
                 status,
                 PeerCodec.decodeStatus(
-                        without(2 * Integer.BYTES + Short.BYTES + 2 * Long.BYTES, PeerCodec.encode(status))));
+                        without(3 * Integer.BYTES + Short.BYTES + 2 * Long.BYTES, PeerCodec.encode(status))));
+        assertEquals(status, PeerCodec.decodeStatus(without(Integer.BYTES, PeerCodec.encode(status))), "of 0.4.0");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c");
         Newcomer newcomer = new Newcomer(identity, 1);
         assertEquals(newcomer, PeerCodec.decodeNewcomer(without(Integer.BYTES, PeerCodec.encode(newcomer))));

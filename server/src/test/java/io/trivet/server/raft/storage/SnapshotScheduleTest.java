@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,9 +134,10 @@ class SnapshotScheduleTest {
     @Test
     void when_memberWaitsForSpace_then_nobodyWaitsForIt() {
         apply(ENTRIES);
-        update(new MemberStatus(Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "", new Loading(0, 100)));
+        update(new MemberStatus(Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "", new Loading(0, 100), Map.of()));
         assertEquals(0, run());
-        update(new MemberStatus(Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "full", new Loading(0, 100)));
+        update(new MemberStatus(
+                Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "full", new Loading(0, 100), Map.of()));
         assertEquals(1, run());
     }
 
