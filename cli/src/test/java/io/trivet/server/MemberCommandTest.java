@@ -160,7 +160,17 @@ class MemberCommandTest {
         own.set(node.substring("http://".length()));
         String shown = run("status", "--endpoint", node).out;
         assertTrue(shown.contains("   level 1   "), shown);
-        assertTrue(shown.contains(" 1  a\n") && shown.contains(" -  b\n"), shown);
+        assertTrue(shown.contains(" 1  a ") && shown.contains(" -  b "), shown);
+    }
+
+    @Test
+    void when_aMemberIsBehind_then_theLastColumnHasTheSeconds() {
+        String members = "{'leader':'a','members':[{'id':'a','role':'unreachable','behind_seconds':61.257},"
+                + "{'id':'b','behind_seconds':null}]}";
+        String node = node(Map.of("GET", new Answer(200, members.replace('\'', '"'))));
+        for (Ended ended : List.of(run("status", "--endpoint", node), run("member", "list", "--endpoint", node))) {
+            assertTrue(ended.out.matches("(?s).* BEHIND\na .* 61\\.26s\nb .* -\n"), ended.out);
+        }
     }
 
     @Test

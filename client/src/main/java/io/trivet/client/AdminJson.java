@@ -10,6 +10,7 @@ import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,7 @@ final class AdminJson {
     }
 
     private static ClusterStatus.Member member(JsonNode json) {
+        JsonNode behind = json.path("behind_seconds");
         return new ClusterStatus.Member(
                 json.path("id").asText(),
                 json.path("raft").asText(),
@@ -54,7 +56,8 @@ final class AdminJson {
                 json.path("shortage").asText(""),
                 json.path("observer").asBoolean(),
                 json.path("loaded_bytes").asLong(),
-                json.path("total_bytes").asLong());
+                json.path("total_bytes").asLong(),
+                behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null);
     }
 
     static LogLevels logLevels(Answer answer) {

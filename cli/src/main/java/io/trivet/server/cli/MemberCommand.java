@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         versionProvider = VersionProvider.class,
         synopsisSubcommandLabel = "COMMAND")
 final class MemberCommand implements Runnable {
-    private static final String ROW = "%-16s %-12s %-22s %-22s %8s%s%n";
+    private static final String ROW = "%-16s %-12s %-22s %-22s %8s %9s%s%n";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
     private static final String VOTES = "is a member that votes";
     private static final String OBSERVES = "is an observer";
@@ -86,7 +86,7 @@ final class MemberCommand implements Runnable {
         try (TrivetClient client = common.connect()) {
             members = client.status().members();
         }
-        out.printf(Locale.ROOT, ROW, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "");
+        out.printf(Locale.ROOT, ROW, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
         for (Member member : members) {
             out.printf(
                     Locale.ROOT,
@@ -96,6 +96,7 @@ final class MemberCommand implements Runnable {
                     member.raft(),
                     member.http(),
                     StatusCommand.figure(member, member.lag()),
+                    StatusCommand.behind(member),
                     member.totalBytes() > 0 ? "  loading, " + loaded(member) : "");
         }
         out.flush();

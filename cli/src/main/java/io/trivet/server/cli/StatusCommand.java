@@ -12,6 +12,7 @@ import io.trivet.server.cli.records.Text;
 import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.command.Level;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class StatusCommand implements Callable<Integer> {
-    private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %s%n";
+    private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %-18s %9s%n";
 
     private static final int SHOWN = 5;
 
@@ -65,7 +66,19 @@ final class StatusCommand implements Callable<Integer> {
                 status.revision(),
                 level(status.level(), true),
                 status.node());
-        out.printf(Locale.ROOT, ROW, "NODE", "ROLE", "HTTP", "RAFT", "APPLIED", "COMMITTED", "LAG", "LEVEL", "VERSION");
+        out.printf(
+                Locale.ROOT,
+                ROW,
+                "NODE",
+                "ROLE",
+                "HTTP",
+                "RAFT",
+                "APPLIED",
+                "COMMITTED",
+                "LAG",
+                "LEVEL",
+                "VERSION",
+                "BEHIND");
         for (Member member : status.members()) {
             out.printf(
                     Locale.ROOT,
@@ -78,7 +91,8 @@ final class StatusCommand implements Callable<Integer> {
                     figure(member, member.committedIndex()),
                     figure(member, member.lag()),
                     level(member.level(), member.http().equals(status.node().getAuthority())),
-                    member.version().isEmpty() ? "-" : member.version());
+                    member.version().isEmpty() ? "-" : member.version(),
+                    behind(member));
         }
         for (Member member : status.members()) {
             if (member.totalBytes() > 0) {
@@ -113,6 +127,11 @@ final class StatusCommand implements Callable<Integer> {
 
     private static void print(PrintWriter out, double perSecond, String what) {
         out.printf(Locale.ROOT, "%10.1f  %s%n", perSecond, what.stripTrailing());
+    }
+
+    static String behind(Member member) {
+        Duration behind = member.behind();
+        return behind == null ? "-" : String.format(Locale.ROOT, "%.2fs", behind.toMillis() / 1000.0);
     }
 
     /** Of a member that does not answer nothing is known. */

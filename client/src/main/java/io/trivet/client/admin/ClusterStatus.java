@@ -1,6 +1,7 @@
 package io.trivet.client.admin;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public record ClusterStatus(
      * @param observer whether it never votes
      * @param loadedBytes how much of its data has arrived, while the leader sends it
      * @param totalBytes how much data the leader sends it; 0 if it sends none
+     * @param behind the age of the oldest acknowledged write that it may lack, also while it is unreachable; null if that is unknown
      */
     public record Member(
             String id,
@@ -53,7 +55,40 @@ public record ClusterStatus(
             String shortage,
             boolean observer,
             long loadedBytes,
-            long totalBytes) {
+            long totalBytes,
+            @Nullable Duration behind) {
+
+        /** One of which it is unknown how far it is behind in time. */
+        public Member(
+                String id,
+                String raft,
+                String http,
+                String role,
+                long appliedIndex,
+                long committedIndex,
+                long lag,
+                String version,
+                int level,
+                String shortage,
+                boolean observer,
+                long loadedBytes,
+                long totalBytes) {
+            this(
+                    id,
+                    raft,
+                    http,
+                    role,
+                    appliedIndex,
+                    committedIndex,
+                    lag,
+                    version,
+                    level,
+                    shortage,
+                    observer,
+                    loadedBytes,
+                    totalBytes,
+                    null);
+        }
 
         /** One to which the leader sends no data. */
         public Member(
