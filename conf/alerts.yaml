@@ -27,6 +27,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} does not keep up with the leader"
+      # "unless" also keeps NaN, which means that it is unknown how far the member is behind.
+      - alert: TrivetMemberBehind
+        expr: count by (member) (trivet_raft_behind_seconds unless trivet_raft_behind_seconds <= 10)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} may lack more than 10 seconds of writes"
       - alert: TrivetWritesUnknown
         expr: rate(trivet_writes_unknown_total[5m]) > 0
         labels: {severity: warning}

@@ -65,6 +65,31 @@ tests:
             exp_annotations:
               summary: No node has given a backup for more than two hours, although one is due every hour
 
+  - name: a keeps up, b is cut off, c has never answered, and d is behind for a moment
+    interval: 1m
+    input_series:
+      - series: trivet_raft_behind_seconds{instance="a", member="a"}
+        values: 0.02x5
+      - series: trivet_raft_behind_seconds{instance="a", member="b"}
+        values: 0+60x5
+      - series: trivet_raft_behind_seconds{instance="b", member="b"}
+        values: 0+60x5
+      - series: trivet_raft_behind_seconds{instance="a", member="c"}
+        values: NaN NaN NaN NaN NaN NaN
+      - series: trivet_raft_behind_seconds{instance="a", member="d"}
+        values: 0 0 0 0 30 0
+    alert_rule_test:
+      - {eval_time: 1m, alertname: TrivetMemberBehind}
+      - eval_time: 4m
+        alertname: TrivetMemberBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, member: b}
+            exp_annotations:
+              summary: b may lack more than 10 seconds of writes
+          - exp_labels: {severity: warning, member: c}
+            exp_annotations:
+              summary: c may lack more than 10 seconds of writes
+
   - name: everything at once
     interval: 10s
     input_series:
