@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.backup.Verification;
+import io.trivet.server.client.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;

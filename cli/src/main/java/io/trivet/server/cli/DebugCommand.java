@@ -1,8 +1,6 @@
 package io.trivet.server.cli;
 
 import io.trivet.client.http.Answer;
-import io.trivet.client.http.Call;
-import io.trivet.client.http.Transport;
 import io.trivet.server.ExitCode;
 import io.trivet.server.Version;
 import io.trivet.server.cli.options.Endpoints;
@@ -107,16 +105,11 @@ final class DebugCommand implements Callable<Integer> {
     }
 
     private byte[] ask(URI node, String path) throws Exception {
-        try (Transport transport =
-                new Transport(List.of(node), endpoints.tls(), PATIENCE, endpoints::token, false, true)) {
-            Answer answer = transport
-                    .send(new Call(Call.Kind.READ, "GET", path, PATIENCE).withoutTimeoutParameter())
-                    .get();
-            if (answer.status() == 0) {
-                throw new IOException(answer.sentence());
-            }
-            return answer.body();
+        Answer answer = endpoints.get(node, path, PATIENCE).get();
+        if (answer.status() == 0) {
+            throw new IOException(answer.sentence());
         }
+        return answer.body();
     }
 
     private static byte[] configuration(Path config) throws ConfigException {

@@ -5,6 +5,7 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.StartupException;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.client.ClientFailure;
+import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.tls.TlsException;

@@ -7,6 +7,7 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
+import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.trivet.server.cli;
 
+import static io.trivet.server.client.MemberProgress.loaded;
+
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
@@ -8,6 +10,8 @@ import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -33,11 +37,6 @@ import picocli.CommandLine.Spec;
 final class MemberCommand implements Runnable {
     private static final String ROW = "%-16s %-12s %-22s %-22s %8s %9s%s%n";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
-    private static final String VOTES = "is a member that votes";
-    private static final String OBSERVES = "is an observer";
-
-    /** Under load a member is always a little behind. */
-    private static final long SMALL_LAG = 1_000;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -258,12 +257,12 @@ final class MemberCommand implements Runnable {
         String shown = "";
         while (System.nanoTime() < end) {
             Optional<Member> member = member(client, id);
-            String now = member.map(MemberCommand::progress).orElse("does not answer yet");
+            String now = member.map(MemberProgress::of).orElse("does not answer yet");
             if (!now.equals(shown)) {
                 common.print(id + " " + now);
                 shown = now;
             }
-            if (now.equals(observer ? OBSERVES : VOTES)) {
+            if (now.equals(observer ? MemberProgress.OBSERVES : MemberProgress.VOTES)) {
                 return;
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
@@ -271,28 +270,6 @@ final class MemberCommand implements Runnable {
         if (!waiting.time.isZero()) {
             throw new ClusterException(id + " has not caught up after " + waiting.time.toSeconds() + " s: it " + shown);
         }
-    }
-
-    private static String progress(Member member) {
-        if (member.totalBytes() > 0) {
-            return "is loading its data, " + loaded(member);
-        }
-        return switch (member.role()) {
-            case "unreachable" -> "does not answer yet";
-            case "observer" ->
-                member.appliedIndex() > 0 && member.lag() <= SMALL_LAG ? OBSERVES : catchingUp(member.lag());
-            case "learner" -> catchingUp(member.lag());
-            default -> VOTES;
-        };
-    }
-
-    /** Such as {@code 37% of 3.4 GiB}. */
-    static String loaded(Member member) {
-        return member.loadedBytes() * 100 / member.totalBytes() + "% of " + Sizes.format(member.totalBytes());
-    }
-
-    private static String catchingUp(long lag) {
-        return "is catching up" + (lag > 0 ? ", " + lag + " log entries behind" : "");
     }
 
     private static Optional<Member> member(TrivetClient client, String id) {

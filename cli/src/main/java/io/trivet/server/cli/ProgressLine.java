@@ -1,5 +1,6 @@
 package io.trivet.server.cli;
 
+import io.trivet.server.client.Sizes;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -17,6 +17,7 @@ import io.trivet.server.backup.Target.Saved;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileDescriptor;

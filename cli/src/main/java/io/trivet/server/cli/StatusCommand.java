@@ -9,6 +9,8 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.Text;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.command.Level;
 import java.io.PrintWriter;
@@ -96,7 +98,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         for (Member member : status.members()) {
             if (member.totalBytes() > 0) {
-                out.printf(Locale.ROOT, "%s is loading its data, %s%n", member.id(), MemberCommand.loaded(member));
+                out.printf(Locale.ROOT, "%s is loading its data, %s%n", member.id(), MemberProgress.loaded(member));
             }
             if (!member.shortage().isEmpty()) {
                 out.printf(Locale.ROOT, "%s has no space for more data: %s%n", member.id(), member.shortage());

@@ -6,6 +6,7 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.FatalExit;
 import io.trivet.server.Node;
 import io.trivet.server.cli.training.Load;
+import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;

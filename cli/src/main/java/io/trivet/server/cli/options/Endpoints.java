@@ -2,6 +2,9 @@ package io.trivet.server.cli.options;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetClientBuilder;
+import io.trivet.client.http.Answer;
+import io.trivet.client.http.Call;
+import io.trivet.client.http.Transport;
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -135,6 +139,17 @@ public final class Endpoints {
     /** A client of one of them, which asks it once. */
     public TrivetClient connectTo(URI node) {
         return client(List.of(node)).repeats(false).connectTimeout(HANDSHAKE).build();
+    }
+
+    /** Asks one node once, and gives its answer as it is. Cancelling the future ends the call. */
+    public CompletableFuture<Answer> get(URI node, String path, Duration patience) {
+        String token = token();
+        Transport transport = new Transport(List.of(node), tls(), patience, () -> token, false, true);
+        CompletableFuture<Answer> answer = transport.send(new Call(Call.Kind.READ, "GET", path, patience)
+                .preparedIn(patience)
+                .withoutTimeoutParameter());
+        answer.whenComplete((given, failure) -> transport.close());
+        return answer;
     }
 
     private TrivetClientBuilder client(List<URI> nodes) {

@@ -1,15 +1,15 @@
-package io.trivet.server.cli;
+package io.trivet.server.client;
 
 import java.util.Locale;
 
 /** Formats sizes for people. */
-final class Sizes {
+public final class Sizes {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
     private Sizes() {}
 
     /** Such as {@code 512 B}, {@code 1.5 MiB}. */
-    static String format(long bytes) {
+    public static String format(long bytes) {
         int unit = 0;
         double size = (double) bytes;
         while (size >= 1024 && unit < UNITS.length - 1) {

@@ -1,0 +1,45 @@
+package io.trivet.server.client;
+
+import io.trivet.client.admin.ClusterStatus.Member;
+
+/** How far a member is on its way into the cluster, in words that follow its name. */
+public final class MemberProgress {
+    public static final String VOTES = "is a member that votes";
+    public static final String OBSERVES = "is an observer";
+
+    /** Under load a member is always a little behind. */
+    private static final long SMALL_LAG = 1_000;
+
+    private MemberProgress() {}
+
+    public static boolean answers(Member member) {
+        return !member.role().equals("unreachable");
+    }
+
+    /** Whether it answers and has a vote. An observer that is about to lose its vote does not count. */
+    public static boolean votes(Member member) {
+        return !member.observer() && of(member).equals(VOTES);
+    }
+
+    public static String of(Member member) {
+        if (member.totalBytes() > 0) {
+            return "is loading its data, " + loaded(member);
+        }
+        return switch (member.role()) {
+            case "unreachable" -> "does not answer yet";
+            case "observer" ->
+                member.appliedIndex() > 0 && member.lag() <= SMALL_LAG ? OBSERVES : catchingUp(member.lag());
+            case "learner" -> catchingUp(member.lag());
+            default -> VOTES;
+        };
+    }
+
+    /** Such as {@code 37% of 3.4 GiB}. */
+    public static String loaded(Member member) {
+        return member.loadedBytes() * 100 / member.totalBytes() + "% of " + Sizes.format(member.totalBytes());
+    }
+
+    private static String catchingUp(long lag) {
+        return "is catching up" + (lag > 0 ? ", " + lag + " log entries behind" : "");
+    }
+}
