@@ -8,6 +8,7 @@ import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
 import java.time.Duration;
@@ -38,7 +39,8 @@ final class AdminJson {
                 json.path("term").asLong(),
                 json.path("revision").asLong(),
                 json.path("level").asInt(),
-                all(json.path("members"), AdminJson::member));
+                all(json.path("members"), AdminJson::member),
+                json.path("takeover").isObject() ? takeover(json.path("takeover")) : null);
     }
 
     private static ClusterStatus.Member member(JsonNode json) {
@@ -58,6 +60,18 @@ final class AdminJson {
                 json.path("loaded_bytes").asLong(),
                 json.path("total_bytes").asLong(),
                 behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null);
+    }
+
+    static Takeover takeover(JsonNode json) {
+        JsonNode age = json.path("age_seconds");
+        return new Takeover(
+                json.path("id").asText(""),
+                Json.instant(json.path("time").textValue()),
+                json.path("newest").asText(),
+                json.path("revision").asLong(),
+                age.isNumber() ? Duration.ofMillis(Math.round(age.asDouble() * 1000)) : null,
+                all(json.path("members"), JsonNode::asText),
+                all(json.path("lost"), JsonNode::asText));
     }
 
     static LogLevels logLevels(Answer answer) {

@@ -7,6 +7,7 @@ import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncTrivetClient {
     private static final String RECORDS = "/v1/kv";
     private static final String CLUSTER = "/v1/cluster";
+    private static final String TAKEOVER = CLUSTER + "/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
     private static final String LEASES = "/v1/leases";
     private static final String TOKENS = "/v1/auth/tokens";
@@ -293,6 +295,24 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Void> transferLeadership(String id) {
         return change("POST", CLUSTER + "/leader", Json.object().put("to", id));
+    }
+
+    public CompletableFuture<Takeover> takeoverPlan() {
+        return takeover(new Call(Kind.READ, "GET", TAKEOVER, timeout));
+    }
+
+    /** The same request again gets the same answer, so the call is repeated. */
+    public CompletableFuture<Takeover> takeOver(List<String> lost) {
+        ObjectNode body = Json.object();
+        lost.forEach(body.putArray("lost")::add);
+        return takeover(new Call(Kind.REPEATABLE_WRITE, "POST", TAKEOVER, timeout).body(Json.bytes(body)));
+    }
+
+    /** The node waits for the members that are silent, so one attempt gets the whole timeout. */
+    private CompletableFuture<Takeover> takeover(Call call) {
+        return transport.send(
+                call.preparedIn(timeout).withoutTimeoutParameter(),
+                answer -> AdminJson.takeover(Json.body(done(answer))));
     }
 
     public CompletableFuture<NodeLoad> load() {

@@ -5,6 +5,7 @@ import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Transport;
 import java.io.OutputStream;
@@ -262,6 +263,25 @@ public final class TrivetClient implements AutoCloseable {
     /** Makes another node the leader. */
     public void transferLeadership(String id) {
         write(async.transferLeadership(id));
+    }
+
+    /**
+     * What {@link #takeOver} would do now; changes nothing, and takes a few seconds. It fails with the code {@code majority_answers} while
+     * the cluster can elect a leader.
+     */
+    public Takeover takeoverPlan() {
+        return read(async.takeoverPlan());
+    }
+
+    /**
+     * Makes the members that answer a cluster of their own, after the majority is lost. Writes that only the lost members have are missing
+     * there. It returns when that is decided, and the cluster serves a few seconds later. The same call again returns the same takeover.
+     * After the code {@code not_settled}, call it again.
+     *
+     * @param lost all members that do not answer; they are left out for ever
+     */
+    public Takeover takeOver(List<String> lost) {
+        return write(async.takeOver(lost));
     }
 
     /** What makes the load of the node that answers. */

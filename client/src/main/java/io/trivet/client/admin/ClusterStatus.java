@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the id of its node, null when there is none
  * @param revision of the node that was asked
  * @param level what all members understand; 0 from a node of the first release, which does not say
+ * @param takeover the last one, from which this cluster has come; null if there was none
  */
 public record ClusterStatus(
         URI node,
@@ -26,7 +27,20 @@ public record ClusterStatus(
         long term,
         long revision,
         int level,
-        List<Member> members) {
+        List<Member> members,
+        @Nullable Takeover takeover) {
+
+    /** A cluster that has not come from a takeover. */
+    public ClusterStatus(
+            URI node,
+            String clusterId,
+            @Nullable String leader,
+            long term,
+            long revision,
+            int level,
+            List<Member> members) {
+        this(node, clusterId, leader, term, revision, level, members, null);
+    }
 
     /**
      * A node. Of one that is unreachable the numbers are 0, and the version is empty.
