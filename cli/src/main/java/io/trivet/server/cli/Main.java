@@ -4,6 +4,7 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.cli.takeover.TakeoverCommand;
 import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
 import java.io.PrintWriter;
@@ -78,10 +79,11 @@ public final class Main implements Runnable {
 
     /** @param terminal for commands that read, or write what is no text */
     public static int run(Terminal terminal, PrintWriter out, PrintWriter err, String... arguments) {
-        List<Object> forRecords = new ArrayList<>(RecordCommands.of(terminal));
-        forRecords.add(new ExportCommand(terminal));
-        forRecords.add(new ImportCommand(terminal));
-        CommandLine commandLine = commandLine(forRecords, arguments);
+        List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
+        withTerminal.add(new ExportCommand(terminal));
+        withTerminal.add(new ImportCommand(terminal));
+        withTerminal.add(new TakeoverCommand(terminal));
+        CommandLine commandLine = commandLine(withTerminal, arguments);
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
             command.getErr().println("trivet: " + Failures.sentence(failure));
             return Failures.exitCode(failure).code();
@@ -91,9 +93,9 @@ public final class Main implements Runnable {
     }
 
     /** All commands; or the one that is named: to learn of all others takes longer than to run most of them. */
-    private static CommandLine commandLine(List<Object> forRecords, String... arguments) {
+    private static CommandLine commandLine(List<Object> withTerminal, String... arguments) {
         String named = arguments.length > 0 ? arguments[0] : "";
-        for (Object command : forRecords) {
+        for (Object command : withTerminal) {
             if (name(command.getClass()).equals(named)) {
                 return alone(command).setExpandAtFiles(false); // an argument @FILE is for the command, such as put
             }
@@ -104,7 +106,7 @@ public final class Main implements Runnable {
             }
         }
         CommandLine all = new CommandLine(new Main());
-        forRecords.forEach(all::addSubcommand);
+        withTerminal.forEach(all::addSubcommand);
         return all;
     }
 

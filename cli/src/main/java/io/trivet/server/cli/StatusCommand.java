@@ -5,10 +5,12 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.NodeLoad;
+import io.trivet.client.admin.Takeover;
 import io.trivet.server.ExitCode;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.Text;
+import io.trivet.server.cli.takeover.TakeoverText;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
@@ -103,6 +105,10 @@ final class StatusCommand implements Callable<Integer> {
             if (!member.shortage().isEmpty()) {
                 out.printf(Locale.ROOT, "%s has no space for more data: %s%n", member.id(), member.shortage());
             }
+        }
+        Takeover takeover = status.takeover();
+        if (takeover != null) {
+            out.println(TakeoverText.origin(takeover));
         }
         out.flush();
     }

@@ -2,6 +2,8 @@ package io.trivet.server.client;
 
 import io.trivet.client.TrivetException;
 import io.trivet.client.http.Answer;
+import java.net.URI;
+import java.util.Map;
 import javax.net.ssl.SSLException;
 
 /** What the tools say when a call of the Java client fails. Of TLS they know more than the client: which option would help. */
@@ -10,16 +12,17 @@ public final class ClientFailure {
 
     /** What is wrong, and who says so. */
     public static String sentence(TrivetException failure) {
-        return failure.silentNodes().isEmpty()
-                ? String.valueOf(failure.getMessage())
-                : Answer.noAnswer(failure.silentNodes(), ClientFailure::reason);
+        return failure.silentNodes().isEmpty() ? String.valueOf(failure.getMessage()) : noAnswer(failure.silentNodes());
     }
 
     /** What is wrong. */
     public static String detail(TrivetException failure) {
-        return failure.silentNodes().isEmpty()
-                ? failure.detail()
-                : Answer.noAnswer(failure.silentNodes(), ClientFailure::reason);
+        return failure.silentNodes().isEmpty() ? failure.detail() : noAnswer(failure.silentNodes());
+    }
+
+    /** Names the nodes that did not answer, each with its reason. */
+    public static String noAnswer(Map<URI, Throwable> nodes) {
+        return Answer.noAnswer(nodes, ClientFailure::reason);
     }
 
     private static String reason(Throwable cause) {

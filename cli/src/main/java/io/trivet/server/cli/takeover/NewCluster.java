@@ -1,0 +1,123 @@
+package io.trivet.server.cli.takeover;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
+import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.client.admin.Takeover;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.client.ClientFailure;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.client.MemberProgress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Waits, after the decision, until the cluster of a takeover serves. */
+final class NewCluster {
+    private static final Duration SERVES = Duration.ofSeconds(60);
+    private static final Duration ALL_VOTE = Duration.ofSeconds(3);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Endpoints endpoints;
+    private final TrivetClient client;
+    private final Takeover takeover;
+
+    /** The last status that had this takeover. */
+    private @Nullable ClusterStatus seen;
+
+    private String trouble = "";
+
+    /** @param client of the node that was asked for the takeover */
+    NewCluster(Endpoints endpoints, TrivetClient client, Takeover takeover) {
+        this.endpoints = endpoints;
+        this.client = client;
+        this.takeover = takeover;
+    }
+
+    /** Returns the members once the cluster serves, and all of them vote or have had a moment for it. */
+    List<Member> await() throws ClusterException, InterruptedException {
+        Patience patience = new Patience(SERVES);
+        while (!serves(look())) {
+            if (!patience.pause()) {
+                throw new ClusterException("the takeover is decided, but the cluster does not serve after "
+                        + SERVES.toSeconds() + " s: " + advice());
+            }
+        }
+        patience = new Patience(ALL_VOTE);
+        while (!members().stream().allMatch(member -> MemberProgress.votes(member) || isLoading(member))
+                && patience.pause()) {
+            look();
+        }
+        return members();
+    }
+
+    /** Null while the node restarts, or has not heard of the takeover. */
+    private @Nullable ClusterStatus look() {
+        try {
+            ClusterStatus status = client.status();
+            Takeover shown = status.takeover();
+            if (shown != null && shown.id().equals(takeover.id())) {
+                seen = status;
+                trouble = "";
+                return status;
+            }
+            trouble = status.node() + (shown == null ? " has not heard of it" : " shows another takeover");
+        } catch (TrivetException e) {
+            trouble = ClientFailure.sentence(e);
+        }
+        return null;
+    }
+
+    /** The asked node may be the one that loads its data. Then the leader tells. */
+    private boolean serves(@Nullable ClusterStatus status) {
+        if (status == null || status.leader() == null) {
+            return false;
+        }
+        return isReady(status.node())
+                || (members().stream().anyMatch(NewCluster::isLoading)
+                        && members().stream()
+                                .filter(member -> member.id().equals(status.leader()))
+                                .anyMatch(leader ->
+                                        isReady(URI.create(status.node().getScheme() + "://" + leader.http()))));
+    }
+
+    private boolean isReady(URI node) {
+        return endpoints.get(node, "/readyz", READY_TIMEOUT).join().status() == 200;
+    }
+
+    private static boolean isLoading(Member member) {
+        return member.totalBytes() > 0;
+    }
+
+    /** A node lists the lost members too, until it has applied the takeover. */
+    private List<Member> members() {
+        return seen == null
+                ? List.of()
+                : seen.members().stream()
+                        .filter(member -> takeover.members().contains(member.id()))
+                        .toList();
+    }
+
+    private String advice() {
+        if (!trouble.isEmpty()) {
+            return trouble + "; the takeover finishes by itself once " + Names.show(takeover.members())
+                    + " run, so look with bin/trivet status at another of them";
+        }
+        List<String> missing = members().stream()
+                .filter(member -> !MemberProgress.answers(member))
+                .map(Member::id)
+                .toList();
+        if (missing.isEmpty()) {
+            return members().stream()
+                            .map(member -> member.id() + " " + MemberProgress.of(member))
+                            .collect(Collectors.joining(", "))
+                    + "; the takeover finishes by itself, so look with bin/trivet status";
+        }
+        return "there is no answer from " + Names.show(missing)
+                + "; the takeover finishes by itself once they run, and bin/trivet takeover with them in --lost"
+                + " goes on without them";
+    }
+}

@@ -1,0 +1,124 @@
+package io.trivet.server.cli.takeover;
+
+import io.trivet.client.OutcomeUnknownException;
+import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
+import io.trivet.client.admin.Takeover;
+import io.trivet.server.client.ClientFailure;
+import io.trivet.server.client.ClusterException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks one node for the plan and for the takeover. Repeats a call while the members settle or the node restarts. */
+final class TakeoverCalls {
+    private static final Duration PATIENCE = Duration.ofSeconds(45);
+    private static final String MAJORITY_ANSWERS = "majority_answers";
+    private static final Set<String> PASSING = Set.of("not_settled", "starting", "stopping");
+
+    private final URI node;
+    private final TrivetClient client;
+    private final Consumer<String> out;
+    private boolean hasAnswered;
+    private boolean hasWaited;
+    private boolean mayBeDone;
+
+    /** @param client of that node alone, without repeats of its own */
+    TakeoverCalls(URI node, TrivetClient client, Consumer<String> out) {
+        this.node = node;
+        this.client = client;
+        this.out = out;
+    }
+
+    /** Asks once. Fails if a majority answers, and with nothing else. */
+    void requireNoMajority() throws ClusterException {
+        try {
+            client.takeoverPlan();
+        } catch (TrivetException e) {
+            if (e.code().equals(MAJORITY_ANSWERS)) {
+                throw refusal(e);
+            }
+        }
+    }
+
+    /**
+     * What a takeover would do; or, with its id, the takeover that another operator has just made.
+     *
+     * @param lost as the command line names them; null if it does not
+     */
+    Takeover plan(@Nullable List<String> lost) throws ClusterException, InterruptedException {
+        Instant earliest = Instant.now().minus(PATIENCE);
+        return repeated(() -> {
+            try {
+                return client.takeoverPlan();
+            } catch (TrivetException e) {
+                Takeover last =
+                        e.code().equals(MAJORITY_ANSWERS) ? client.status().takeover() : null;
+                if (last != null && (lost != null ? Names.areSame(lost, last.lost()) : isAwaited(last, earliest))) {
+                    return last;
+                }
+                throw e;
+            }
+        });
+    }
+
+    private boolean isAwaited(Takeover takeover, Instant earliest) {
+        Instant time = takeover.time();
+        return hasWaited && time != null && time.isAfter(earliest);
+    }
+
+    Takeover takeOver(List<String> lost) throws ClusterException, InterruptedException {
+        return repeated(() -> client.takeOver(lost));
+    }
+
+    private Takeover repeated(Supplier<Takeover> call) throws ClusterException, InterruptedException {
+        Patience patience = new Patience(PATIENCE);
+        while (true) {
+            try {
+                Takeover answer = call.get();
+                hasAnswered = true;
+                return answer;
+            } catch (TrivetException e) {
+                hasAnswered |= e.status() != 0;
+                mayBeDone |= e instanceof OutcomeUnknownException;
+                if (!isPassing(e) || !patience.pause()) {
+                    throw refusal(e);
+                } else if (!hasWaited) {
+                    hasWaited = true;
+                    out.accept("Waiting for up to " + PATIENCE.toSeconds() + " s: " + ClientFailure.detail(e));
+                }
+            }
+        }
+    }
+
+    private boolean isPassing(TrivetException failure) {
+        return failure.status() == 0
+                ? hasAnswered || mayBeDone
+                : failure.status() == 504 || PASSING.contains(failure.code());
+    }
+
+    private ClusterException refusal(TrivetException failure) {
+        String reason = reason(failure);
+        if (mayBeDone) {
+            return new ClusterException("it is not known whether the takeover is decided: " + reason
+                    + "; look with bin/trivet status, or run the same command again");
+        }
+        return new ClusterException(failure.status() == 0 ? reason : "no takeover: " + reason);
+    }
+
+    private String reason(TrivetException failure) {
+        return switch (failure.code()) {
+            case "" -> ClientFailure.sentence(failure);
+            case "no_such_route" -> node + " runs Trivet 0.4.0 or older; upgrade the members that are left first";
+            case "no_leader" ->
+                node + " does not know this token, and has no leader to ask; use the root token, or a token with"
+                        + " operate that this node knows";
+            default -> failure.detail();
+        };
+    }
+}

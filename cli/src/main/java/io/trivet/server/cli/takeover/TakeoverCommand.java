@@ -1,0 +1,148 @@
+package io.trivet.server.cli.takeover;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.admin.Takeover;
+import io.trivet.server.ExitCode;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.cli.records.Text;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.Settings;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code trivet takeover}. */
+@Command(
+        name = "takeover",
+        description = {
+            "Makes the members that are left a cluster of their own, when the majority is lost.",
+            "It shows what it would do, and asks first. Writes that only the lost members have will be missing.",
+            "With --planned it moves the votes of a running cluster to other members, and loses nothing."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = VersionProvider.class)
+public final class TakeoverCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "NAMES",
+            description = "all members that do not answer, such as node1,node2,node3; they are left out for ever")
+    private List<String> lost = List.of();
+
+    @Option(names = "--yes", description = "does not ask; needs --lost")
+    private boolean yes;
+
+    @Option(names = "--planned", description = "moves the votes while the cluster serves; needs --voters")
+    private boolean planned;
+
+    @Option(
+            names = "--voters",
+            paramLabel = "NAMES",
+            description = "the members that are to vote, such as node4,node5,node6; all others become observers")
+    private List<String> voters = List.of();
+
+    @Mixin
+    private final Endpoints endpoints = new Endpoints();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    public TakeoverCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() throws ClusterException, ConfigException, InterruptedException {
+        if (planned && !lost.isEmpty()) {
+            throw mistake("--planned loses no member, so it takes no --lost");
+        } else if (planned == voters.isEmpty()) {
+            throw mistake("--planned and --voters go together");
+        } else if (planned) {
+            moveVotes(names("--voters", voters));
+        } else if (yes && lost.isEmpty()) {
+            refuseWithoutNames();
+        } else {
+            takeOver(lost.isEmpty() ? null : names("--lost", lost));
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void moveVotes(List<String> wanted) throws ClusterException, ConfigException, InterruptedException {
+        if (wanted.size() > Settings.MAX_MEMBERS) {
+            throw mistake("a cluster has at most " + Settings.MAX_MEMBERS + " members that vote");
+        }
+        try (TrivetClient client = endpoints.connect()) {
+            new PlannedTakeover(client, wanted, this::print).run();
+        }
+    }
+
+    /** That a majority answers is the more useful sentence, so the cluster is asked first. */
+    private void refuseWithoutNames() throws ClusterException, ConfigException, InterruptedException {
+        ParameterException mistake = mistake("--yes needs --lost with the names of the lost members");
+        URI node;
+        try {
+            node = NodeChoice.of(endpoints);
+        } catch (ClusterException e) {
+            throw mistake;
+        }
+        try (TrivetClient client = endpoints.connectTo(node)) {
+            new TakeoverCalls(node, client, this::print).requireNoMajority();
+        }
+        throw mistake;
+    }
+
+    private void takeOver(@Nullable List<String> named) throws ClusterException, ConfigException, InterruptedException {
+        URI node = NodeChoice.of(endpoints);
+        try (TrivetClient client = endpoints.connectTo(node)) {
+            TakeoverCalls calls = new TakeoverCalls(node, client, this::print);
+            Takeover takeover = yes && named != null ? calls.takeOver(named) : calls.plan(named);
+            TakeoverText.facts(takeover).forEach(this::print);
+            if (takeover.id().isEmpty()) {
+                new Confirmation(terminal.in(), this::print).require(takeover, named);
+                takeover = calls.takeOver(takeover.lost());
+            }
+            print("The takeover is decided. The members restart with the data of " + takeover.newest() + ".");
+            TakeoverText.result(takeover, new NewCluster(endpoints, client, takeover).await())
+                    .forEach(this::print);
+        }
+    }
+
+    private List<String> names(String option, List<String> given) {
+        List<String> names = Names.parse(String.join(",", given));
+        if (names.isEmpty()) {
+            throw mistake(option + " names no member");
+        }
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+            if (!seen.add(name)) {
+                throw mistake(option + " names " + Text.line(name) + " twice");
+            }
+        }
+        return names;
+    }
+
+    private ParameterException mistake(String sentence) {
+        return new ParameterException(spec.commandLine(), sentence);
+    }
+
+    private void print(String line) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
+    }
+}

@@ -1,0 +1,62 @@
+package io.trivet.server.cli.takeover;
+
+import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.client.admin.Takeover;
+import io.trivet.server.client.MemberProgress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** What the tools say about a takeover. */
+public final class TakeoverText {
+    /** Fewer members do not survive the loss of one. */
+    private static final int ENOUGH_MEMBERS = 3;
+
+    private TakeoverText() {}
+
+    /** One line for {@code trivet status}. */
+    public static String origin(Takeover takeover) {
+        Instant time = takeover.time();
+        return "this cluster comes from a takeover"
+                + (time == null ? "" : " at " + time.truncatedTo(ChronoUnit.SECONDS))
+                + ", after revision " + takeover.revision() + ", which left out " + Names.show(takeover.lost());
+    }
+
+    static List<String> facts(Takeover takeover) {
+        Duration age = takeover.age();
+        return List.of(
+                "Newest data:        " + takeover.newest() + ", revision " + takeover.revision() + ", "
+                        + (age == null ? "of unknown age" : age(age) + " old"),
+                "New cluster:        " + Names.show(takeover.members()),
+                "Left out for ever:  " + Names.show(takeover.lost()),
+                "Writes that only the lost members have will be missing.");
+    }
+
+    private static String age(Duration age) {
+        if (age.toMinutes() < 2) {
+            return String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
+        }
+        return age.toHours() < 2 ? age.toMinutes() + " minutes" : age.toHours() + " hours";
+    }
+
+    /** @param members of the new cluster, which serves */
+    static List<String> result(Takeover takeover, List<Member> members) {
+        List<String> lines = new ArrayList<>();
+        members.stream()
+                .filter(member -> !MemberProgress.votes(member))
+                .forEach(member -> lines.add(member.id() + " " + MemberProgress.of(member) + "; it joins by itself."));
+        lines.add("The new cluster serves. It agrees with the old one up to revision " + takeover.revision() + ".");
+        lines.add("Next:");
+        lines.add("  - Give your clients the new addresses: "
+                + Names.show(members.stream().map(Member::http).toList()));
+        lines.add("  - List only " + Names.show(takeover.members()) + " as members in the configurations.");
+        lines.add("  - Save a backup: bin/trivet snapshot save FILE");
+        if (takeover.members().size() < ENOUGH_MEMBERS) {
+            lines.add("  - Add members until there are three, so that one may fail: bin/trivet member add");
+        }
+        return lines;
+    }
+}
