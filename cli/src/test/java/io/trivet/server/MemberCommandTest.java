@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.PlayedNodes.Answer;
 import io.trivet.server.cli.Main;
-import io.undertow.Undertow;
-import io.undertow.util.Headers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,15 +28,13 @@ class MemberCommandTest {
     private static final String WITH_NODE2 = cluster("node1", "node2");
     private static final String WITHOUT_NODE2 = cluster("node1");
 
-    private final List<Undertow> nodes = new ArrayList<>();
-
-    private record Answer(int status, String body) {}
+    private final PlayedNodes nodes = new PlayedNodes();
 
     private record Ended(int code, String out, String err) {}
 
     @AfterEach
     void stop() {
-        nodes.forEach(Undertow::stop);
+        nodes.close();
     }
 
     @Test
@@ -301,24 +297,7 @@ class MemberCommandTest {
     }
 
     private String node(Function<String, Answer> answers) {
-        Undertow node = Undertow.builder()
-                .setIoThreads(1)
-                .setWorkerThreads(1)
-                .addHttpListener(0, "127.0.0.1", exchange -> {
-                    Answer answer = answers.apply(exchange.getRequestMethod().toString());
-                    exchange.setStatusCode(answer.status());
-                    exchange.getResponseHeaders()
-                            .put(
-                                    Headers.CONTENT_TYPE,
-                                    answer.status() < 400 ? "application/json" : "application/problem+json");
-                    exchange.getResponseSender().send(answer.body());
-                })
-                .build();
-        node.start();
-        nodes.add(node);
-        InetSocketAddress address =
-                (InetSocketAddress) node.getListenerInfo().get(0).getAddress();
-        return "http://127.0.0.1:" + address.getPort();
+        return nodes.start(request -> answers.apply(request.getRequestMethod().toString()));
     }
 
     private static Ended run(String... line) {
