@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,9 +26,8 @@ class TakeoverClusterTest {
     private TestCluster cluster;
     private TrivetClient client;
 
-    @BeforeEach
-    void start() throws Exception {
-        cluster = new TestCluster(folder, ROOT);
+    private void start(String... settings) throws Exception {
+        cluster = new TestCluster(folder, ROOT, settings);
         client = TrivetClient.builder(endpoint()).token(ROOT).build();
         Files.writeString(folder.resolve("root"), ROOT);
     }
@@ -42,6 +40,7 @@ class TakeoverClusterTest {
 
     @Test
     void when_votesMoveAsPlanned_then_noWriteIsLost_alsoWithTwoCommandsAndAVoterThatIsDown() throws Exception {
+        start();
         Files.writeString(
                 folder.resolve("reader"),
                 client.createToken("reader", Permission.readPrefix("")).secret());
@@ -76,6 +75,27 @@ class TakeoverClusterTest {
         assertEquals(
                 new Ended(0, "nothing to do: the voters are n1, n2, and n1 leads\n", ""),
                 takeover("root", "--planned --voters n1,n2"));
+    }
+
+    @Test
+    void when_theMajorityIsLost_then_twoCommandsAtOnceEndAlike_andTheLastMemberServes() throws Exception {
+        start("raft.election_timeout=1s");
+        client.put("k", "kept");
+        Ended early = takeover("root", "--yes --lost n0,n1");
+        assertTrue(early.code() == 9 && early.err().contains("a majority of the voters answers"), early::toString);
+        assertEquals("kept", client.get("k").orElseThrow().text()); // n2 has applied it
+        cluster.stop(0);
+        cluster.stop(1);
+
+        CompletableFuture<Ended> second =
+                CompletableFuture.supplyAsync(() -> takeover("root", "--yes --lost n1,n0"), OwnThread::run);
+        for (Ended ended : List.of(takeover("root", "--yes --lost n0,n1"), second.join())) {
+            assertEquals(0, ended.code(), ended::toString);
+            assertTrue(ended.out().contains("Left out for ever:  n0, n1\n"), ended::toString);
+        }
+        assertEquals(200, cluster.ask(2, "GET", "/readyz", "").status());
+        assertEquals("kept", client.get("k").orElseThrow().text());
+        assertEquals(List.of("n2"), voters());
     }
 
     private int write(AtomicBoolean isMoved) {

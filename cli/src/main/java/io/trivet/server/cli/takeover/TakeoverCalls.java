@@ -3,9 +3,11 @@ package io.trivet.server.cli.takeover;
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
+import io.trivet.server.client.MemberProgress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,14 +59,23 @@ final class TakeoverCalls {
             try {
                 return client.takeoverPlan();
             } catch (TrivetException e) {
-                Takeover last =
-                        e.code().equals(MAJORITY_ANSWERS) ? client.status().takeover() : null;
+                Takeover last = e.code().equals(MAJORITY_ANSWERS) ? lastTakeover() : null;
                 if (last != null && (lost != null ? Names.areSame(lost, last.lost()) : isAwaited(last, earliest))) {
                     return last;
                 }
                 throw e;
             }
         });
+    }
+
+    /** Null if there was none, or if a member that it left out has been added again. */
+    private @Nullable Takeover lastTakeover() {
+        ClusterStatus status = client.status();
+        Takeover last = status.takeover();
+        boolean isBack = last != null
+                && status.members().stream()
+                        .anyMatch(member -> last.lost().contains(member.id()) && MemberProgress.answers(member));
+        return isBack ? null : last;
     }
 
     private boolean isAwaited(Takeover takeover, Instant earliest) {
