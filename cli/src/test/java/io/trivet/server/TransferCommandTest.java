@@ -170,6 +170,11 @@ class TransferCommandTest {
 
         Ended earlier = run("export", "lost/", "--backup", file, "--revision", Long.toString(before));
         assertTrue(earlier.out.endsWith("\"count\":1}\n"), earlier.out);
+        Ended later = run("export", "lost/", "--backup", file, "--changed-after", Long.toString(before));
+        assertTrue(later.out.startsWith(live.get(1)) && later.out.endsWith("\"count\":1}\n"), later.out);
+        long newest = client.put("lost/a", "again");
+        Ended again = run("export", "lost/", "--changed-after", Long.toString(newest - 1));
+        assertTrue(again.out.contains("again") && again.out.endsWith("\"count\":1}\n"), again.out);
         assertEquals(2, run("export", "--backup", file, "--revision", "999999").code);
         assertEquals(2, run("export", "--tmp", folder.toString()).code);
         assertEquals(8, run("export", "--backup", node.configFile().toString()).code);

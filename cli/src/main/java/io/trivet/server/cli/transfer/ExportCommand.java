@@ -51,6 +51,12 @@ public final class ExportCommand extends RecordCommand {
     private @Nullable Long revision;
 
     @Option(
+            names = "--changed-after",
+            paramLabel = "N",
+            description = "only the records that were written after this revision")
+    private long changedAfter;
+
+    @Option(
             names = "--backup",
             paramLabel = "FILE",
             description = "from a backup that trivet snapshot has saved, and not from the cluster")
@@ -77,6 +83,7 @@ public final class ExportCommand extends RecordCommand {
 
     private ExitCode fromCluster(TrivetClient client) throws IOException {
         long count = 0;
+        boolean hasBegun = false;
         try {
             Page page = client.list(prefix.isEmpty() ? Range.all() : Range.prefix(prefix), options -> {
                 options.limit(PAGE);
@@ -84,11 +91,14 @@ public final class ExportCommand extends RecordCommand {
                     options.revision(revision);
                 }
             });
+            hasBegun = true;
             while (true) {
                 for (KeyValue record : page.items()) {
-                    terminal.printJson(KeyValueJson.of(record, true));
+                    if (record.modRevision() > changedAfter) {
+                        terminal.printJson(KeyValueJson.of(record, true));
+                        count++;
+                    }
                 }
-                count += page.items().size();
                 if (!page.hasMore()) {
                     break;
                 }
@@ -97,7 +107,7 @@ public final class ExportCommand extends RecordCommand {
             end(page.revision(), count);
             return ExitCode.OK;
         } catch (TrivetException e) {
-            if (count == 0 || !e.code().equals("compacted")) {
+            if (!hasBegun || !e.code().equals("compacted")) {
                 throw e;
             }
             warn(
@@ -129,11 +139,11 @@ public final class ExportCommand extends RecordCommand {
                             + opened.file().manifest().revision());
                 }
                 for (ListResult.Entry entry : page.entries()) {
-                    if (entry instanceof ListResult.Item item) {
+                    if (entry instanceof ListResult.Item item && item.record().modRevision() > changedAfter) {
                         terminal.printJson(json(item, clusterMillis));
+                        count++;
                     }
                 }
-                count += page.count();
                 if (page.rest() == null) {
                     end(page.revision(), count);
                     return ExitCode.OK;
