@@ -8,7 +8,6 @@ import io.trivet.statemachine.command.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +73,7 @@ final class Survey {
     private Map<Member, Presence> findPresent(List<Member> members) throws InterruptedException {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
         Map<Member, Presence> present = new LinkedHashMap<>();
-        Map<Member, CompletableFuture<Boolean>> answersAsMember = new HashMap<>();
+        Map<Member, CompletableFuture<Boolean>> answersAsMember = new LinkedHashMap<>();
         members.forEach(member -> answersAsMember.put(member, calls.isMember(address(member), deadline)));
         List<Member> silent = new ArrayList<>(members);
         while (true) {
@@ -85,7 +84,11 @@ final class Survey {
             }
             Thread.sleep(PAUSE.toMillis());
         }
-        silent.stream().filter(member -> answersAsMember.get(member).join()).forEach(member -> tooOld.add(member.id()));
+        answersAsMember.forEach((member, answers) -> {
+            if (!present.containsKey(member) && answers.join()) {
+                tooOld.add(member.id());
+            }
+        });
         return present;
     }
 
