@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,6 +143,33 @@ abstract class ChangingCluster {
         }
     }
 
+    /** Stops a node, and leaves its folder as a kill -9 would. */
+    void crash(String id) throws Exception {
+        Path crashed = folder.resolve("crashed");
+        TestNode.copyAsCrashed(folder.resolve(id), crashed);
+        stop(id);
+        TestNode.deleteTree(folder.resolve(id));
+        Files.move(crashed, folder.resolve(id));
+    }
+
+    /** Adds an observer, starts it, and waits until it serves. */
+    void startObserver(String id, String... voters) throws Exception {
+        await(() ->
+                addObserver(voters[0], id).status() == 201 || roles(voters[0]).containsKey(id));
+        start(id, Stream.concat(Stream.of(voters), Stream.of(id)).toArray(String[]::new));
+        awaitReady(id);
+    }
+
+    /** Writes until a node has taken two snapshots: the log is cut behind the last but one. */
+    void cutLog(String node) throws Exception {
+        String index = "trivet_snapshot_index";
+        for (int i = 0; i < 2; i++) {
+            String before = sample(node, index);
+            await(() ->
+                    put(node, "k", "v").status() < 300 && !sample(node, index).equals(before));
+        }
+    }
+
     String refusal(String id, String... members) throws Exception {
         start(id, members);
         CompletableFuture<Node> node = nodes.get(id).node();
@@ -167,6 +195,15 @@ abstract class ChangingCluster {
 
     Answer get(String node, String path) throws Exception {
         return RawHttp.exchange(address(node).http(), "GET " + path + END + "\r\n");
+    }
+
+    String sample(String node, String name) throws Exception {
+        return get(node, "/metrics")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     Answer readyz(String node) throws Exception {

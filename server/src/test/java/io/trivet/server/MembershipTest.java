@@ -23,8 +23,6 @@ import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -174,15 +172,6 @@ class MembershipTest extends ChangingCluster {
         assertTrue(put(leader, "k", value).status() < 300);
         assertEquals(value, get(follower, "/v1/kv/k").text());
         return !sample(leader, answered).equals(before);
-    }
-
-    private String sample(String node, String name) throws Exception {
-        return get(node, "/metrics")
-                .text()
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .findFirst()
-                .orElseThrow();
     }
 
     @Test
@@ -428,21 +417,30 @@ class MembershipTest extends ChangingCluster {
         startAll("n1");
         snapshotLogEntries = 1_000_000;
         assertAdded("n1", "n2");
-        String index = "trivet_snapshot_index";
-        for (int i = 0; i < 2; i++) { // the log is cut behind the last snapshot but one
-            String before = sample("n1", index);
-            await(() ->
-                    put("n1", "k", "v").status() < 300 && !sample("n1", index).equals(before));
-        }
+        cutLog("n1");
         start("n2", "n1", "n2");
         awaitReady("n2");
         await(() -> hasVote("n1", "n2"));
 
-        Path crashed = folder.resolve("crashed");
-        TestNode.copyAsCrashed(folder.resolve("n2"), crashed);
+        crash("n2");
+        start("n2", "n1", "n2");
+        awaitReady("n2");
+    }
+
+    /** Its snapshot lists the member that it has replaced, and the crash takes from its store all that came later. */
+    @Test
+    void when_aReplacedMemberCrashesSoonAfterItHasJoined_then_itComesBack() throws Exception {
+        snapshotLogEntries = 20;
+        startAll("n1");
+        snapshotLogEntries = 1_000_000;
+        startObserver("n2", "n1");
+        cutLog("n1");
         stop("n2");
         TestNode.deleteTree(folder.resolve("n2"));
-        Files.move(crashed, folder.resolve("n2"));
+        assertRemoved("n1", "n2");
+        startObserver("n2", "n1");
+
+        crash("n2");
         start("n2", "n1", "n2");
         awaitReady("n2");
     }

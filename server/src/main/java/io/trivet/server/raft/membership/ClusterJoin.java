@@ -90,7 +90,7 @@ public final class ClusterJoin {
         Formation formation = new ClusterJoin(scheduler, config, folder, transport, waiting).await();
         String instance = folder.identity().instance();
         Members members = new Members(store, formation, instance, config);
-        if (MemberCheck.isRemoved(members, config.nodeId(), instance)) {
+        if (members.current().removed().contains(instance)) {
             MemberCheck.noteRemoved(folder);
             throw RemovedException.of(config.nodeId());
         }

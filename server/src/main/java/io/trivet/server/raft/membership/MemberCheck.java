@@ -26,17 +26,6 @@ final class MemberCheck {
         }
     }
 
-    /** Whether the cluster has removed this data folder, or replaced it with another. */
-    static boolean isRemoved(Members members, String nodeId, String instance) {
-        Member known = members.current().member(nodeId);
-        return members.current().removed().contains(instance)
-                || (known != null
-                        // otherwise it was added, and the store does not have the entry yet with which it joined
-                        && !known.instance().isEmpty()
-                        && !known.instance().equals(instance)
-                        && members.current().index() > 0);
-    }
-
     /**
      * Compares the members in the configuration with the cluster's. The cluster's are the ones that count.
      *
@@ -44,7 +33,8 @@ final class MemberCheck {
      */
     static void checkLists(NodeConfig config, Members members, Path folder) {
         Member known = members.current().member(config.nodeId());
-        if (known != null) {
+        // After a crash the store may still list the member that this one has replaced.
+        if (known != null && (known.instance().isEmpty() || known.instance().equals(members.instance()))) {
             checkAddress(config, Members.addressed(known).raft(), members.list(), folder);
         }
         // Configurations need not list observers: there may be more than fit.
