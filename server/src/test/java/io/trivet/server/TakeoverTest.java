@@ -2,6 +2,7 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,8 +16,6 @@ import io.trivet.server.raft.takeover.LogFork;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.storage.StoreOptions;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,11 +96,8 @@ class TakeoverTest extends ChangingCluster {
         startAll("a1", "a2");
         write("a1", "k", "acknowledged");
         await(() -> addObserver("a1", "b1").status() < 500 && roles("a1").containsKey("b1"));
-        Path crashed = folder.resolve("crashed");
-        TestNode.copyAsCrashed(folder.resolve("a1"), crashed);
-        stopAll();
-        TestNode.deleteTree(folder.resolve("a1"));
-        Files.move(crashed, folder.resolve("a1"));
+        crash("a1");
+        stop("a2");
         start("a1", "a1", "a2");
 
         // Only its log knows the observer, as its store has lost all that was in memory.
@@ -168,6 +164,62 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    void when_othersHaveTakenOverWithoutHearingOfTheDecision_then_itsSourceEnds() throws Exception {
+        startSites(List.of("a1"), List.of("b1", "b2"));
+        stopAll();
+        decide("b1", Long.MAX_VALUE, "b1", "b2");
+        start("b2", "a1", "b2");
+        takenOver("b2", "a1", "b1");
+        awaitVoters("b2");
+        start("b1", "a1", "b1");
+        assertTrue(removed("b1").contains("b2 are the cluster"));
+    }
+
+    /** Its own log is empty, and its configuration does not have the source as a voter. */
+    @Test
+    void when_aMemberHasOnlyASnapshot_then_itVotesForTheSource() throws Exception {
+        startSites(List.of("a1"), List.of("b1", "b2"));
+        stop("b2");
+        stop("a1");
+        snapshotLogEntries = 1;
+        start("a1", "a1");
+        awaitReady("a1");
+        cutLog("a1");
+        write("a1", "k", "last");
+        await(() -> read("b1", "k").equals("last"));
+        await(() -> figure("a1", "trivet_snapshot_index") == figure("a1", "trivet_raft_applied_index"));
+        start("b2", "a1", "b2");
+        awaitReady("b1", "b2");
+        assertEquals(1, figure("b2", "trivet_snapshot_install_seconds_count"));
+        stop("a1");
+
+        assertEquals("b1", takenOver("b2", "a1").path("newest").asText());
+        awaitVoters("b1", "b2");
+        assertEquals("last", read("b2", "k"));
+    }
+
+    @Test
+    void when_theOldSiteIsBackAndLostAgain_then_theSameNamesMakeASecondTakeover() throws Exception {
+        startSites(List.of("a1"), List.of("b1"));
+        stop("a1");
+        JsonNode first = takenOver("b1", "a1");
+        awaitVoters("b1");
+        await(() -> figure("b1", "trivet_snapshot_index") > 0);
+        TestNode.deleteTree(folder.resolve("a1"));
+        assertAdded("b1", "a1");
+        start("a1", "a1", "b1");
+        awaitVoters("a1", "b1");
+        write("a1", "k", "v");
+        crash("b1");
+        stop("a1");
+
+        start("b1", "a1", "b1");
+        assertNotEquals(first.path("id"), takenOver("b1", "a1").path("id"));
+        awaitVoters("b1");
+        assertEquals("v", read("b1", "k"));
+    }
+
+    @Test
     void when_theOldMajorityRanOnItsOwn_then_itEndsOnceItReachesTheNewCluster() throws Exception {
         startSites(List.of("a1"), List.of("b1"));
         stop("a1");
@@ -210,13 +262,8 @@ class TakeoverTest extends ChangingCluster {
     private void startSites(List<String> voters, List<String> observers) throws Exception {
         startAll(voters.toArray(String[]::new));
         for (String id : observers) {
-            List<String> listed = new ArrayList<>(voters);
-            listed.add(id);
-            await(() -> addObserver(voters.get(0), id).status() == 201
-                    || roles(voters.get(0)).containsKey(id));
-            start(id, listed.toArray(String[]::new));
+            startObserver(id, voters.toArray(String[]::new));
         }
-        awaitReady(observers.toArray(String[]::new));
     }
 
     /** Leaves the folder of a stopped node as its decision to take over from a1 does. */
@@ -286,6 +333,11 @@ class TakeoverTest extends ChangingCluster {
 
     private JsonNode status(String node) throws Exception {
         return json(decided(() -> get(node, "/v1/cluster")));
+    }
+
+    private double figure(String node, String metric) throws Exception {
+        String sample = sample(node, metric);
+        return Double.parseDouble(sample.substring(sample.lastIndexOf(' ')));
     }
 
     private static JsonNode json(Answer answer) throws Exception {

@@ -28,9 +28,17 @@ public record Formation(
         return members.stream().anyMatch(member -> member.instance().equals(instance));
     }
 
-    /** Whether this cluster has taken over from another one, directly or through others. */
-    public boolean succeeds(Formation other) {
-        return takeover != null && takeover.predecessors().contains(other.id());
+    /**
+     * Whether this cluster has taken over from a member's, directly or through others; or without that member, before it has heard of
+     * the member's own takeover.
+     *
+     * @param instance the member's data folder
+     */
+    public boolean succeeds(Formation other, String instance) {
+        return takeover != null
+                && !id.equals(other.id())
+                && (takeover.predecessors().contains(other.id())
+                        || takeover.removed().contains(instance));
     }
 
     /** The term of this formation's first entry. Entries of lower terms are of its predecessors, and so are the members that they name. */

@@ -27,6 +27,7 @@ final class TakeoverHandler {
     }
 
     CompletableFuture<Response> plan(Request request) {
+        request.expectToLast();
         return cluster.planTakeover().thenApply(planned -> Response.json(200, Map.of(), planned(planned)));
     }
 
@@ -35,6 +36,7 @@ final class TakeoverHandler {
         body.requireOnly(Set.of(LOST));
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
         request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
+        request.expectToLast();
         return cluster.takeOver(lost).thenApply(decided -> Response.json(200, Map.of(), decided(decided)));
     }
 

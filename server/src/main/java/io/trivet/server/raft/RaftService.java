@@ -230,9 +230,11 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             Reads reads = Reads.open(
                     config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
 
-            Duration electionTimeout = config.raft().electionTimeout();
-            succession.start(
-                    new OwnLog(context, store, storage, network.leaderConnection(), electionTimeout, reads::staleness));
+            OwnLog ownLog = new OwnLog(config, context, store, storage, network.leaderConnection(), reads::staleness);
+            succession.start(ownLog, () -> {
+                network.leaveRaft();
+                writes.stop();
+            });
 
             // Only after the checks above may this node vote and acknowledge entries.
             Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
@@ -247,6 +249,9 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             SnapshotSchedule snapshots = storage.schedule(jraft, config.raft());
             timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
                 reportApplied.run(); // JRaft does not tell how far a received snapshot has brought it
+                if (ownLog.beginsWithOldCluster()) {
+                    snapshots.request();
+                }
                 snapshots.run();
             });
             RaftMetrics raftMetrics = new RaftMetrics(metrics);
@@ -257,7 +262,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.every(
                     MemberMonitor.INTERVAL,
                     new MemberMonitor(context, sender, level, lag, snapshots, raftMetrics, timer));
-            DiskMonitor disk = new DiskMonitor(context, admin, storage, electionTimeout);
+            DiskMonitor disk =
+                    new DiskMonitor(context, admin, storage, config.raft().electionTimeout());
             timer.repeat(DiskMonitor.INTERVAL, disk::check);
             storage.space().start();
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);

@@ -244,6 +244,11 @@ public final class Request {
         return new WaitingClient(departure, authorization::isCurrent);
     }
 
+    /** Keeps this request out of the log of slow ones, as its answer takes its time by design. */
+    public void expectToLast() {
+        expectToLast(exchange);
+    }
+
     /** The client has asked for an answer that takes its time. */
     public static void expectToLast(HttpServerExchange exchange) {
         TimedRequest thread = exchange.getAttachment(THREAD);

@@ -3,7 +3,6 @@ package io.trivet.server.raft.election;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -22,16 +21,14 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(1);
 
     private final RaftContext context;
-    private final RaftStorage storage;
     private final Voter voter;
     private final EarlyElection election;
     private final ContactCheck contact;
     private final TimerThread thread;
     private volatile boolean isClosed;
 
-    private Elections(NodeConfig.Raft config, RaftContext context, RaftStorage storage, Voter voter) {
+    private Elections(NodeConfig.Raft config, RaftContext context, Voter voter) {
         this.context = context;
-        this.storage = storage;
         this.voter = voter;
         this.contact = new ContactCheck(context, voter);
         this.thread = context.scheduler().timer("trivet-election");
@@ -46,8 +43,8 @@ public final class Elections implements PreVoteRules, AutoCloseable {
 
     public static Elections open(
             NodeConfig.Raft config, RaftContext context, RaftStorage storage, LeaderConnection connection) {
-        Elections opened = new Elections(
-                config, context, storage, new JRaftVoter((NodeImpl) context.jraft(), storage, connection));
+        Elections opened =
+                new Elections(config, context, new JRaftVoter((NodeImpl) context.jraft(), storage, connection));
         connection.onLost(() -> opened.after(0, opened.election::connectionLost));
         opened.thread.every(CONNECT_INTERVAL, opened::connect);
         return opened;
@@ -90,11 +87,6 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     @Override
     public @Nullable PeerId leader() {
         return context.raftState().leader();
-    }
-
-    @Override
-    public LogStorage log() {
-        return storage.log();
     }
 
     @Override

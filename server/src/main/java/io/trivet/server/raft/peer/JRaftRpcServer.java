@@ -42,6 +42,7 @@ final class JRaftRpcServer implements RpcServer {
     private final LeaderConnection leader;
     private final Map<String, RpcProcessor<Object>> processors = new ConcurrentHashMap<>();
     private volatile @Nullable Listener listener;
+    private volatile boolean hasLeftRaft;
 
     /**
      * @param tls null for connections without
@@ -88,6 +89,11 @@ final class JRaftRpcServer implements RpcServer {
         registerProcessor(new TimeoutNowRequestProcessor(votes.executor()));
     }
 
+    /** From now on JRaft's messages are refused. */
+    void leaveRaft() {
+        hasLeftRaft = true;
+    }
+
     @Override
     @SuppressWarnings("unchecked") // a processor gets only the type that it is interested in
     public void registerProcessor(RpcProcessor<?> processor) {
@@ -119,7 +125,7 @@ final class JRaftRpcServer implements RpcServer {
 
     private void process(Object request, Consumer<Message> answer) {
         RpcProcessor<Object> processor = processors.get(request.getClass().getName());
-        if (processor == null) {
+        if (processor == null || (hasLeftRaft && !(request instanceof PeerRequest))) {
             answer.accept(refusal(RaftError.EAGAIN, "this node is starting"));
             return;
         }

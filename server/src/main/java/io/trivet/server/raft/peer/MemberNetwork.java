@@ -82,6 +82,11 @@ public final class MemberNetwork implements AutoCloseable {
         server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules, firstTerm));
     }
 
+    /** From now on this node neither votes nor acknowledges entries, also if {@link #takePartInRaft} comes later. */
+    public void leaveRaft() {
+        server.leaveRaft();
+    }
+
     /** The connection over which this node hears its leader. */
     public LeaderConnection leaderConnection() {
         return leader;

@@ -1,12 +1,13 @@
 package io.trivet.server.raft.peer;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.core.NodeLog;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
 
@@ -42,8 +43,8 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
         if (!request.getPreVote() || !(answer instanceof RequestVoteResponse vote)) {
             return answer;
         }
-        boolean granted =
-                vote.getGranted() || (request.getTerm() >= vote.getTerm() && rules.leader() == null && hasAll(request));
+        boolean granted = vote.getGranted()
+                || (request.getTerm() >= vote.getTerm() && rules.leader() == null && hasAll(request, (Node) node));
         return vote.toBuilder().setGranted(rules.grants(request, granted)).build();
     }
 
@@ -51,13 +52,9 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
      * Whether the candidate's log is at least as up-to-date as this node's. A node without a log never agrees: it may
      * have replaced one that has lost its disk, and a founder that has no log either would take it for that one.
      */
-    @SuppressWarnings("deprecation") // deprecated by JRaft, for callers that can ask its log manager
-    private boolean hasAll(RequestVoteRequest request) {
-        LogStorage own = rules.log();
-        long last = own.getLastLogIndex();
-        return last > 0
-                && new LogId(request.getLastLogIndex(), request.getLastLogTerm())
-                                .compareTo(new LogId(last, own.getTerm(last)))
-                        >= 0;
+    private static boolean hasAll(RequestVoteRequest request, Node node) {
+        LogId last = NodeLog.of(node).getLastLogId(true); // that of the snapshot, if no entry has followed it
+        return last.getIndex() > 0
+                && new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(last) >= 0;
     }
 }

@@ -40,6 +40,7 @@ public final class SnapshotSchedule implements Runnable {
     private final long everyEntries;
     private final long everyBytes;
     private long lastStart;
+    private boolean isRequested;
     private volatile long retryAt;
     private volatile boolean running;
     private volatile boolean catchingUp;
@@ -66,6 +67,11 @@ public final class SnapshotSchedule implements Runnable {
         this.retryAt = lastStart;
     }
 
+    /** Makes a snapshot due at the next run, also without a new entry. The second one cuts the log. */
+    public void request() {
+        isRequested = true;
+    }
+
     /** Starts a snapshot if it is time. */
     @Override
     public void run() {
@@ -79,7 +85,8 @@ public final class SnapshotSchedule implements Runnable {
                 && writes < CATCHING_UP_FACTOR * everyEntries
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
         // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
-        boolean wanted = (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
+        boolean wanted = isRequested || (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
+        isRequested = false;
         if (!wanted || postponed || running || now - retryAt < 0 || !space.canMakeFiles()) {
             return;
         }

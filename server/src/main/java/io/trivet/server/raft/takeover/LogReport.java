@@ -23,6 +23,7 @@ import java.util.List;
  * @param revision that of its store
  * @param age how long ago its data is known to have been up to date
  * @param hasLeader whether it leads, or hears a leader
+ * @param needsTokens whether it asks clients for tokens
  * @param shortage why it has no space for more data; empty when it has
  */
 record LogReport(
@@ -38,6 +39,7 @@ record LogReport(
         long revision,
         Duration age,
         boolean hasLeader,
+        boolean needsTokens,
         String shortage) {
     private static final int VERSION = 1;
 
@@ -71,6 +73,7 @@ record LogReport(
                 .counter(revision)
                 .counter(age.toMillis())
                 .bool(hasLeader)
+                .bool(needsTokens)
                 .text(shortage)
                 .toBytes();
     }
@@ -94,6 +97,7 @@ record LogReport(
                 in.list(2 * Long.BYTES, LogReport::entry),
                 in.counter(),
                 Duration.ofMillis(in.counter()),
+                in.bool(),
                 in.bool(),
                 in.text());
     }

@@ -9,15 +9,19 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,53 +31,68 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports on this node's log. Thread-safe. */
 public final class OwnLog {
+    private final NodeConfig config;
     private final RaftContext context;
     private final Store store;
     private final RaftStorage storage;
     private final LeaderConnection connection;
-    private final Duration electionTimeout;
     private final Supplier<@Nullable Duration> staleness;
+    private final LogManager log;
 
     /** @param staleness the age of the last confirmed read; null before the first */
     public OwnLog(
+            NodeConfig config,
             RaftContext context,
             Store store,
             RaftStorage storage,
             LeaderConnection connection,
-            Duration electionTimeout,
             Supplier<@Nullable Duration> staleness) {
+        this.config = config;
         this.context = context;
         this.store = store;
         this.storage = storage;
         this.connection = connection;
-        this.electionTimeout = electionTimeout;
         this.staleness = staleness;
+        this.log = NodeLog.of(context.jraft());
+    }
+
+    /**
+     * Whether a takeover is applied, and the log was never cut. It has to be cut then, so that a new member gets a snapshot. Otherwise it
+     * would get the old cluster's configurations first, and at the address of a lone old voter it could elect itself.
+     */
+    public boolean beginsWithOldCluster() {
+        long firstTerm = context.members().formation().firstTerm();
+        return firstTerm > 0 && store.appliedTerm() >= firstTerm && log.getFirstLogIndex() == 1;
     }
 
     /** Whether this node leads, or hears a leader: its log may still change then. Does not block. */
     boolean hasLeader() {
         long silence = context.scheduler().nanoTime() - connection.heardAt();
-        return context.jraft().isLeader(false) || (!connection.isLost() && silence < electionTimeout.toNanos());
+        return context.jraft().isLeader(false)
+                || (!connection.isLost()
+                        && silence < config.raft().electionTimeout().toNanos());
     }
 
     /**
      * Reads the entries that the store has not applied. They may be many: a node that has crashed applies nothing until it has a leader
      * again. Blocks meanwhile.
      */
-    LogReport report() {
+    LogReport report() throws IOException {
         long applied = store.appliedIndex();
-        Membership membership = context.members().current();
+        Membership membership = store.membership();
         long wallMillis = store.wallMillis();
-        long firstTerm = context.members().formation().firstTerm();
-        LogManager log = NodeLog.of(context.jraft());
-        long committed = context.status().get().committedIndex();
-        committed = Math.max(committed, context.raftState().appliedIndex());
-        long last = log.getLastLogIndex(true);
+        long committed = Math.max(
+                applied,
+                Math.max(context.raftState().appliedIndex(), context.raftState().committedIndex()));
+        LogId last = log.getLastLogId(true);
+        if (Snapshots.newestIn(storage.folder().resolve("snapshot")) > last.getIndex()) {
+            throw changing();
+        }
         TreeMap<Long, LogId> tail = new TreeMap<>();
-        for (long index = Math.max(applied + 1, log.getFirstLogIndex()); index <= last; index++) {
+        for (long index = Math.max(applied + 1, log.getFirstLogIndex()); index <= last.getIndex(); index++) {
             LogEntry entry = log.getEntry(index);
-            if (entry == null) {
-                throw FailureException.noLeader(context.self() + " cannot read index " + index + " of its log");
+            if (entry == null) { // a leader or a snapshot has removed it meanwhile
+                throw changing();
             }
             if (index > committed) {
                 tail.put(entry.getId().getTerm(), entry.getId());
@@ -81,10 +100,11 @@ public final class OwnLog {
             if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
                 Proposal proposal = ProposalCodec.decode(entry.getData());
                 wallMillis = proposal.wallMillis();
-                Membership changed = membership(proposal.writes().get(0).command());
-                membership = changed == null || entry.getId().getTerm() < firstTerm ? membership : changed;
+                membership = after(membership, proposal.writes().get(0).command(), index);
             }
         }
+        boolean isOfFormation = membership.index() > 0
+                && last.getTerm() >= context.members().formation().firstTerm();
         ConfigurationEntry voters = Voters.of(context.jraft());
         return new LogReport(
                 context.self(),
@@ -92,18 +112,31 @@ public final class OwnLog {
                 context.jraft().getNodeId().getPeerId().toString(),
                 names(voters.getConf()),
                 names(voters.getOldConf()),
-                membership,
+                isOfFormation ? membership : context.members().current(),
                 storage.term(),
                 new LogId(committed, log.getTerm(committed)),
                 new ArrayList<>(tail.values()),
                 store.revision(),
                 age(wallMillis),
                 hasLeader(),
+                config.auth().isOn() || store.accounts().isOn(),
                 storage.shortage());
     }
 
-    private static @Nullable Membership membership(Command command) {
-        return command instanceof Command.ChangeMembers change ? change.membership() : null;
+    private FailureException changing() {
+        return FailureException.unavailable(Cause.STARTING, "the log of " + context.self() + " is changing");
+    }
+
+    /** The members once the store has applied the command at an index. */
+    private static Membership after(Membership before, Command command, long index) {
+        Membership next = null;
+        if (command instanceof Command.TakeOver takeOver) {
+            next = takeOver.membership();
+        } else if (command instanceof Command.ChangeMembers change
+                && change.membership().index() == before.index()) {
+            next = change.membership();
+        }
+        return next == null ? before : new Membership(index, next.members(), next.removed());
     }
 
     private static List<String> names(Configuration voters) {

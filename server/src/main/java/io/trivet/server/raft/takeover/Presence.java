@@ -2,6 +2,7 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import java.io.IOException;
@@ -23,10 +24,10 @@ record Presence(NodeIdentity identity, boolean hasLeader) {
         return own != null && own.id().equals(formation.id());
     }
 
-    /** The node's formation, if it has taken over from this one. */
-    @Nullable Formation successorOf(Formation formation) {
+    /** The node's formation, if it has taken over from that of the node that asks. */
+    @Nullable Formation successorOf(Members asking) {
         Formation own = identity.formation();
-        return own != null && own.succeeds(formation) ? own : null;
+        return own != null && own.succeeds(asking.formation(), asking.instance()) ? own : null;
     }
 
     byte[] encode() throws IOException {

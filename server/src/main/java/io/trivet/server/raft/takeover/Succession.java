@@ -29,7 +29,7 @@ final class Succession {
     static boolean note(DataFolder folder, Formation successor) throws IOException {
         NodeIdentity self = folder.identity();
         Formation own = self.formation();
-        if (self.state() != State.MEMBER || own == null || !successor.succeeds(own)) {
+        if (self.state() != State.MEMBER || own == null || !successor.succeeds(own, self.instance())) {
             return false;
         }
         Takeover takeover = Objects.requireNonNull(successor.takeover());

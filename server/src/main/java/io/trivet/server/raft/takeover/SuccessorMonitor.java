@@ -67,7 +67,7 @@ final class SuccessorMonitor {
         CompletableFuture<Void> known = new CompletableFuture<>();
         CompletableFuture<?>[] answers = others.stream()
                 .map(other -> calls.presence(other, deadline).thenCompose(presence -> {
-                    Formation successor = presence == null ? null : presence.successorOf(members.formation());
+                    Formation successor = presence == null ? null : presence.successorOf(members);
                     if (successor != null) {
                         return follow.apply(successor).thenRun(() -> known.complete(null));
                     } else if (presence != null && presence.isOf(members.formation()) && presence.hasLeader()) {

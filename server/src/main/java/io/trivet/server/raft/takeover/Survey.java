@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,24 +39,23 @@ final class Survey {
 
     private final Scheduler scheduler;
     private final TakeoverCalls calls;
-    private final Formation formation;
+    private final Members own;
     private final Set<String> asked = new HashSet<>();
     private final List<LogReport> reports = new ArrayList<>();
     private final List<String> starting = new ArrayList<>();
     private final List<String> tooOld = new ArrayList<>();
     private @Nullable Formation successor;
 
-    private Survey(Scheduler scheduler, TakeoverCalls calls, Formation formation) {
+    private Survey(Scheduler scheduler, TakeoverCalls calls, Members own) {
         this.scheduler = scheduler;
         this.calls = calls;
-        this.formation = formation;
+        this.own = own;
     }
 
-    /** @param known the members that this node knows, itself among them */
-    static Result run(Scheduler scheduler, TakeoverCalls calls, Formation formation, List<Member> known)
-            throws InterruptedException {
-        Survey survey = new Survey(scheduler, calls, formation);
-        List<Member> next = survey.notAsked(known);
+    /** @param own the members as this node knows them */
+    static Result run(Scheduler scheduler, TakeoverCalls calls, Members own) throws InterruptedException {
+        Survey survey = new Survey(scheduler, calls, own);
+        List<Member> next = survey.notAsked(own.current().members());
         while (!next.isEmpty() && survey.successor == null) {
             survey.collectReports(survey.findPresent(next));
             next = survey.reports.isEmpty()
@@ -99,7 +99,7 @@ final class Survey {
             Presence presence = answer.join();
             if (presence != null) {
                 present.put(member, presence);
-                successor = successor == null ? presence.successorOf(formation) : successor;
+                successor = successor == null ? presence.successorOf(own) : successor;
             }
         });
     }
@@ -107,9 +107,9 @@ final class Survey {
     private void collectReports(Map<Member, Presence> present) {
         Map<Member, CompletableFuture<LogReport>> answers = new LinkedHashMap<>();
         present.forEach((member, presence) -> {
-            if (presence.isOf(formation)) {
+            if (presence.isOf(own.formation())) {
                 answers.put(member, calls.report(address(member)));
-            } else if (formation.hasFounder(presence.identity().instance())) {
+            } else if (own.formation().hasFounder(presence.identity().instance())) {
                 starting.add(member.id()); // it has not heard of this formation yet
             }
         });

@@ -125,8 +125,7 @@ final class TakeoverPlan {
     private void requireNewBuilds() {
         if (!survey.tooOld().isEmpty()) {
             throw TakeoverRefusal.NODE_TOO_OLD.because("a takeover needs 0.5.0 or newer, and these members run an"
-                    + " earlier release: " + names(survey.tooOld()) + "; upgrade them, or stop them and name them as"
-                    + " lost");
+                    + " earlier release: " + names(survey.tooOld()) + "; upgrade them first");
         }
     }
 
@@ -152,9 +151,15 @@ final class TakeoverPlan {
     }
 
     private void requireMember(String self) {
-        if (report(self) == null) {
+        LogReport own = report(self);
+        if (own == null) {
             throw TakeoverRefusal.LEFT_OUT.because(
                     self + " is no member any more; ask one of " + names(ids(membership.members())));
+        }
+        for (LogReport other : left) {
+            if (other.needsTokens() && !own.needsTokens()) { // so it has let the operator in without one
+                throw TakeoverRefusal.NO_DATA.because(self + " has not received the tokens; ask " + other.id());
+            }
         }
     }
 

@@ -16,7 +16,7 @@ enum TakeoverRefusal {
     NODE_TOO_OLD,
     /** A member has no space for more data. */
     NO_SPACE,
-    /** No member that answers has received any data. */
+    /** No member that answers has received any data, or the asked node lacks the tokens. */
     NO_DATA,
     /** The asked node is no member any more. */
     LEFT_OUT;

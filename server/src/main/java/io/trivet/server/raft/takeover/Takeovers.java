@@ -17,6 +17,7 @@ import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.time.Instant;
@@ -52,6 +53,7 @@ public final class Takeovers implements AutoCloseable {
     /** Reads the log, and writes the data folder's identity. */
     private final TimerThread disk;
 
+    private final CompletableFuture<Void> noted = new CompletableFuture<>();
     private final CompletableFuture<Void> followed = new CompletableFuture<>();
     private final CompletableFuture<?> firstLook;
     private volatile @Nullable OwnLog log;
@@ -79,9 +81,11 @@ public final class Takeovers implements AutoCloseable {
      * Must be called before this node takes part in Raft, so that the lost members elect no leader if they come back together. Blocks for
      * up to two seconds while a member is silent and none has a leader.
      *
+     * @param leaveRaft has this node take no further part in its Raft group; runs as soon as a successor is noted
      * @throws io.trivet.server.raft.membership.RemovedException when a takeover has left this node out
      */
-    public void start(OwnLog ownLog) {
+    public void start(OwnLog ownLog, Runnable leaveRaft) {
+        noted.thenRun(leaveRaft);
         firstLook.join();
         log = ownLog;
         Succession.requireIncluded(folder);
@@ -117,16 +121,15 @@ public final class Takeovers implements AutoCloseable {
             if (done != null) {
                 return done;
             }
+            FailureException refusal = null;
             try {
                 decide(plan(lost));
-            } catch (FailureException | CompletionException e) {
-                if (takenOverFrom(lost) == null) { // otherwise another command was faster, or only an answer is lost
-                    throw e;
-                }
+            } catch (FailureException e) {
+                refusal = e;
             }
-            done = takenOverFrom(lost);
+            done = takenOverFrom(lost); // by this command, or by one that was faster
             if (done == null) {
-                throw overtaken();
+                throw refusal == null ? overtaken() : refusal;
             }
             return done;
         });
@@ -137,17 +140,18 @@ public final class Takeovers implements AutoCloseable {
         NodeIdentity self = folder.identity();
         Formation latest = Objects.requireNonNull(self.formation());
         Takeover takeover = latest.takeover();
-        boolean isSame = takeover != null && Set.copyOf(takeover.lost()).equals(lost);
-        boolean holds = self.state() == State.TAKING_OVER
-                || (self.state() == State.MEMBER
-                        && lost.stream().allMatch(id -> members.current().member(id) == null));
-        return isSame && holds ? latest : null;
+        if (takeover == null || !Set.copyOf(takeover.lost()).equals(lost) || self.state() == State.LEFT_OUT) {
+            return null;
+        } else if (self.state() == State.TAKING_OVER) {
+            return latest;
+        }
+        // After a crash only the log knows which members were added.
+        Membership now = on(disk, Objects.requireNonNull(log)::report).join().membership();
+        return lost.stream().allMatch(id -> now.member(id) == null) ? latest : null;
     }
 
     private Formation plan(@Nullable Set<String> lost) throws InterruptedException {
-        Formation own = members.formation();
-        Survey.Result survey =
-                Survey.run(scheduler, calls, own, members.current().members());
+        Survey.Result survey = Survey.run(scheduler, calls, members);
         Formation successor = survey.successor();
         if (successor != null) {
             follow(successor).join();
@@ -155,13 +159,13 @@ public final class Takeovers implements AutoCloseable {
         if (folder.identity().state() != State.MEMBER) {
             throw overtaken();
         }
-        return TakeoverPlan.make(survey, own, folder.identity().nodeId(), lost, Instant.now());
+        return TakeoverPlan.make(survey, members.formation(), folder.identity().nodeId(), lost, Instant.now());
     }
 
     private FailureException overtaken() {
         return folder.identity().state() == State.LEFT_OUT
                 ? TakeoverRefusal.LEFT_OUT.because(Succession.leftOut(folder))
-                : TakeoverRefusal.NOT_SETTLED.because("the members follow another takeover just now");
+                : TakeoverRefusal.NOT_SETTLED.because("the members have found a leader or another takeover meanwhile");
     }
 
     private void decide(Formation planned) throws IOException {
@@ -170,10 +174,15 @@ public final class Takeovers implements AutoCloseable {
                 .filter(founder -> founder.id().equals(source))
                 .findAny()
                 .orElseThrow();
-        Formation decided = calls.takeOver(
-                        Survey.address(member), folder.identity().admitted(planned), true)
-                .join()
-                .successorOf(members.formation());
+        Formation decided;
+        try {
+            decided = calls.takeOver(Survey.address(member), folder.identity().admitted(planned), true)
+                    .join()
+                    .successorOf(members);
+        } catch (CompletionException e) {
+            throw FailureException.unknown("it is not known whether " + source + " has decided the takeover: "
+                    + Threads.unwrap(e).getMessage());
+        }
         if (decided != null) {
             follow(decided).join();
         }
@@ -198,14 +207,16 @@ public final class Takeovers implements AutoCloseable {
                                 Runnable::run,
                                 () -> Objects.requireNonNull(
                                         NodeIdentity.decode(body).formation()))
-                        .thenCompose(this::follow)
-                        .thenCompose(noted -> on(Runnable::run, presence));
+                        .thenCompose(planned -> isSource(planned) && own.hasLeader()
+                                ? CompletableFuture.completedFuture(null)
+                                : follow(planned))
+                        .thenCompose(done -> on(Runnable::run, presence));
         };
         return answer.thenApply(PeerResponse::ok);
     }
 
     /** Notes a successor of this node's formation, and then has the node restart or end. */
-    private CompletableFuture<?> follow(Formation successor) {
+    private CompletableFuture<Void> follow(Formation successor) {
         return on(disk, () -> note(successor) ? tellOthers(successor) : null)
                 .thenCompose(
                         told -> told == null ? CompletableFuture.completedFuture(null) : told.thenRun(this::leave));
@@ -214,7 +225,11 @@ public final class Takeovers implements AutoCloseable {
     /** A node that cannot note it would go on in the old cluster. */
     private boolean note(Formation successor) throws IOException {
         try {
-            return Succession.note(folder, successor);
+            boolean isNew = Succession.note(folder, successor);
+            if (isNew) {
+                noted.complete(null);
+            }
+            return isNew;
         } catch (IOException e) {
             fatal.halt("the takeover cannot be noted in " + folder.root() + ": " + Disk.reason(e), null);
             throw e;
@@ -225,7 +240,7 @@ public final class Takeovers implements AutoCloseable {
     private CompletableFuture<?> tellOthers(Formation successor) throws IOException {
         NodeIdentity self = folder.identity();
         List<CompletableFuture<?>> told = new ArrayList<>();
-        if (Objects.requireNonNull(successor.takeover()).source().equals(self.nodeId())) {
+        if (isSource(successor)) {
             for (Member member : successor.members()) {
                 if (!member.id().equals(self.nodeId())) {
                     told.add(calls.takeOver(Survey.address(member), self, false));
@@ -234,6 +249,12 @@ public final class Takeovers implements AutoCloseable {
         }
         return CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> null);
+    }
+
+    private boolean isSource(Formation formation) {
+        return Objects.requireNonNull(formation.takeover())
+                .source()
+                .equals(folder.identity().nodeId());
     }
 
     private void leave() {

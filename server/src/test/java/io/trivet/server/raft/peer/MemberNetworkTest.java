@@ -12,7 +12,6 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
@@ -120,11 +119,6 @@ class MemberNetworkTest {
         @Override
         public PeerId leader() {
             return null;
-        }
-
-        @Override
-        public LogStorage log() {
-            throw new AssertionError("the log is not asked");
         }
 
         @Override

@@ -89,6 +89,12 @@ class SnapshotScheduleTest {
         assertEquals(1, run());
     }
 
+    @Test
+    void when_oneIsRequested_then_itIsTakenWithoutANewEntry() {
+        schedule.request();
+        assertEquals(1, run());
+    }
+
     /** The log has to stay bounded, also where many writes share an entry. */
     @Test
     void when_writesShareEntries_then_writesCount() {

@@ -43,6 +43,7 @@ class TakeoverPlanTest {
         private final List<LogId> tail;
         private Duration age = Duration.ofSeconds(30);
         private boolean hasLeader;
+        private boolean needsTokens;
         private String shortage = "";
 
         Report(String id, LogId committed, LogId... tail) {
@@ -72,6 +73,7 @@ class TakeoverPlanTest {
                             10 * committed.getIndex(),
                             age,
                             hasLeader,
+                            needsTokens,
                             shortage)
                     .encode());
         }
@@ -206,7 +208,7 @@ class TakeoverPlanTest {
         Formation first = own;
         own = plan(SITE_A);
         Formation second = plan(SITE_A);
-        assertTrue(second.succeeds(own) && second.succeeds(first));
+        assertTrue(second.succeeds(own, "any") && second.succeeds(first, "any"));
         assertTrue(second.firstTerm() > own.takeover().term());
     }
 
@@ -273,6 +275,13 @@ class TakeoverPlanTest {
         upTo("b1", 50);
         upTo("b2", 100).known = List.of("a1", "a2", "a3", "b2");
         assertRefused("left_out: b1 is no member any more", SITE_A);
+    }
+
+    @Test
+    void when_theAskedNodeDoesNotKnowThatTokensAreOn_then_itIsRefused() {
+        new Report("b1", new LogId(0, 0));
+        upTo("b2", 100).needsTokens = true;
+        assertRefused("no_data: b1 has not received the tokens; ask b2", null);
     }
 
     @Test
