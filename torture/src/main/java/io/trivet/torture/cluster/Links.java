@@ -1,10 +1,12 @@
 package io.trivet.torture.cluster;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The links between the nodes of a cluster, one for each direction. Packets are dropped silently, by the receiver's
@@ -15,6 +17,9 @@ public final class Links {
 
     /** What the queue of a router would hold. */
     private static final int BURST_KILOBYTES = 64;
+
+    private static final int HANDSHAKES = 3;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final Namespaces namespaces;
     private final List<NodeProcess> nodes;
@@ -79,6 +84,26 @@ public final class Links {
         return lose(links, 100);
     }
 
+    /**
+     * Delays all packets between two sites by half of the round trip, until the cluster is closed. A loss also hits the
+     * packets that are under way. {@link DelayLine#missing} tells whether the machine permits it.
+     */
+    public void delay(List<NodeProcess> site, List<NodeProcess> other, Duration roundTrip) {
+        site.forEach(node -> DelayLine.install(namespaces, nodes.indexOf(node), hosts(other), roundTrip.dividedBy(2)));
+        other.forEach(node -> DelayLine.install(namespaces, nodes.indexOf(node), hosts(site), roundTrip.dividedBy(2)));
+    }
+
+    /** Measures the shortest of some TCP handshakes with a node that runs, without TLS. */
+    public Duration roundTrip(NodeProcess from, NodeProcess to) {
+        String curl = "curl -sS --noproxy '*' -o /dev/null -w '%{time_connect}' " + to.http() + "/readyz";
+        double seconds = Stream.generate(() -> namespaces.inside(nodes.indexOf(from), "sh", "-c", "LC_ALL=C " + curl))
+                .limit(HANDSHAKES)
+                .mapToDouble(Double::parseDouble)
+                .min()
+                .orElseThrow();
+        return Duration.ofNanos(Math.round(seconds * NANOS_PER_SECOND));
+    }
+
     /** Heals every loss. */
     public synchronized void healAll() {
         losses.clear();
@@ -116,6 +141,10 @@ public final class Links {
             }
         }
         namespaces.filter(nodes.indexOf(receiver), drops);
+    }
+
+    private List<String> hosts(List<NodeProcess> some) {
+        return some.stream().map(node -> namespaces.host(nodes.indexOf(node))).toList();
     }
 
     private List<Link> around(NodeProcess node) {

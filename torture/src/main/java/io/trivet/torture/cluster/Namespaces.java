@@ -30,6 +30,7 @@ public final class Namespaces implements AutoCloseable {
     private static final Path INTERFACES = Path.of("/sys/class/net");
     private static final Duration COMMAND = Duration.ofSeconds(20);
     private static final AtomicInteger COUNTER = new AtomicInteger();
+    static final String DEVICE = "eth0";
     static final int RAFT_PORT = 7001;
     private static final int HTTP_PORT = 8001;
     private static final int OWN_HOST = 254;
@@ -131,23 +132,24 @@ public final class Namespaces implements AutoCloseable {
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
             run("ip", "netns", "add", name);
-            run("ip", "link", "add", name, "type", "veth", "peer", "name", "eth0", "netns", name);
+            run("ip", "link", "add", name, "type", "veth", "peer", "name", DEVICE, "netns", name);
             run("ip", "link", "set", name, "master", bridge, "up");
-            inside(i, "ip", "addr", "add", host(i) + "/24", "dev", "eth0");
-            inside(i, "ip", "link", "set", "eth0", "up");
+            inside(i, "ip", "addr", "add", host(i) + "/24", "dev", DEVICE);
+            inside(i, "ip", "link", "set", DEVICE, "up");
             inside(i, "ip", "link", "set", "lo", "up");
             inside(i, "nft", "add table ip trivet; add chain ip trivet input { type filter hook input priority 0; }");
         }
     }
 
-    private void inside(int node, String... command) {
+    /** Runs a command in the namespace of a node, and returns what it prints. */
+    String inside(int node, String... command) {
         List<String> words = new ArrayList<>(prefix(node));
         words.addAll(List.of(command));
-        run(words.toArray(String[]::new));
+        return run(words.toArray(String[]::new));
     }
 
-    private static void run(String... command) {
-        Tool.run(COMMAND, Map.of(), List.of(command)).checked();
+    private static String run(String... command) {
+        return Tool.run(COMMAND, Map.of(), List.of(command)).checked().output();
     }
 
     private static String name(String kind) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +13,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A shared object for {@link Preload}, built from one file in {@code torture/src/main/c} when it is first needed. */
+/**
+ * A shared object for {@link Preload}, or a program, built from one file in {@code torture/src/main/c} when it is first
+ * needed.
+ */
 public final class NativeLibrary {
 
     private static final String COMPILER = "gcc";
@@ -20,11 +24,22 @@ public final class NativeLibrary {
     private static final Duration COMMAND = Duration.ofSeconds(60);
 
     private final String name;
+    private final boolean shared;
     private @Nullable Path built;
 
     /** The library of {@code NAME.c}. */
     public NativeLibrary(String name) {
+        this(name, true);
+    }
+
+    private NativeLibrary(String name, boolean shared) {
         this.name = name;
+        this.shared = shared;
+    }
+
+    /** The program of {@code NAME.c}. */
+    static NativeLibrary program(String name) {
+        return new NativeLibrary(name, false);
     }
 
     public String name() {
@@ -41,7 +56,7 @@ public final class NativeLibrary {
         }
         try {
             Path library = build();
-            if (NO_PRELOAD.matcher(library.toString()).find()) {
+            if (shared && NO_PRELOAD.matcher(library.toString()).find()) {
                 return Optional.of("LD_PRELOAD cannot name " + library + ", as a space or colon would end the name");
             }
             built = library;
@@ -52,7 +67,7 @@ public final class NativeLibrary {
     }
 
     /**
-     * The shared object.
+     * The shared object, or the program.
      *
      * @throws IllegalStateException when it cannot be built
      */
@@ -68,22 +83,10 @@ public final class NativeLibrary {
         Path source = module.resolve("src/main/c").resolve(name + ".c");
         Path folder = Files.createDirectories(module.resolve("target/native"));
         Path part = folder.resolve(name + "." + ProcessHandle.current().pid() + ".part");
-        Tool.run(
-                        COMMAND,
-                        Map.of(),
-                        List.of(
-                                COMPILER,
-                                "-O2",
-                                "-Wall",
-                                "-Werror",
-                                "-fPIC",
-                                "-shared",
-                                "-o",
-                                part.toString(),
-                                source.toString(),
-                                "-ldl",
-                                "-lpthread"))
-                .checked();
-        return Files.move(part, folder.resolve(name + ".so"), StandardCopyOption.ATOMIC_MOVE);
+        List<String> command = new ArrayList<>(List.of(COMPILER, "-O2", "-Wall", "-Werror"));
+        command.addAll(shared ? List.of("-fPIC", "-shared") : List.of());
+        command.addAll(List.of("-o", part.toString(), source.toString(), "-ldl", "-lpthread"));
+        Tool.run(COMMAND, Map.of(), command).checked();
+        return Files.move(part, folder.resolve(shared ? name + ".so" : name), StandardCopyOption.ATOMIC_MOVE);
     }
 }
