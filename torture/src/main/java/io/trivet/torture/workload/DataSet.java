@@ -4,6 +4,7 @@ import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -20,9 +21,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 public record DataSet(String name, int keys, int valueBytes) {
 
-    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    private static final int LETTER_BITS = 6;
-    private static final int LETTERS_A_LONG = Long.SIZE / LETTER_BITS;
+    private static final byte[] LETTERS =
+            "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".getBytes(StandardCharsets.US_ASCII);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The key with this number. */
@@ -33,13 +33,12 @@ public record DataSet(String name, int keys, int valueBytes) {
     /** The value for a version of a key. */
     public String value(int number, int version) {
         SplittableRandom random = new SplittableRandom(number * 1_000_003L + version);
-        StringBuilder value = new StringBuilder(valueBytes);
-        long bits = 0;
+        byte[] value = new byte[valueBytes];
+        random.nextBytes(value);
         for (int i = 0; i < valueBytes; i++) {
-            bits = i % LETTERS_A_LONG == 0 ? random.nextLong() : bits >>> LETTER_BITS;
-            value.append(LETTERS.charAt((int) (bits & (LETTERS.length() - 1))));
+            value[i] = LETTERS[value[i] & (LETTERS.length - 1)];
         }
-        return value.toString();
+        return new String(value, StandardCharsets.US_ASCII);
     }
 
     /** The total size of the values of one version. */

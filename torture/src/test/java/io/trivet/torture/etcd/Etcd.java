@@ -31,6 +31,7 @@ record Etcd(URI address, Process process) implements AutoCloseable {
         String peer = "http://127.0.0.1:" + ports.get(1);
         List<String> command = List.of(
                 "etcd",
+                "--bcrypt-cost=4", // the least; each call with a password takes a hash
                 "--data-dir=" + folder.resolve("etcd"),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,

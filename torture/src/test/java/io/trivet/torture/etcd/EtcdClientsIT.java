@@ -88,6 +88,7 @@ class EtcdClientsIT {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> command = new ArrayList<>(List.of(
                 java.toString(),
+                Clusters.QUICK_JVM,
                 "-cp",
                 Files.readString(classPath).strip(),
                 file("jetcd/Program.java"),

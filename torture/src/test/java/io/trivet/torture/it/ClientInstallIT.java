@@ -61,6 +61,7 @@ class ClientInstallIT {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("client-install", 1))) {
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    Clusters.QUICK_JVM,
                     "-cp",
                     Files.readString(classPath).strip(),
                     source.toString()));
@@ -78,11 +79,18 @@ class ClientInstallIT {
         return block.group(1);
     }
 
+    /** The build that runs this test has checked the same code with Error Prone. */
     private static void maven(Path repository, Path pom, String... arguments) {
-        List<String> command = new ArrayList<>(
-                List.of("mvn", "--batch-mode", "--quiet", "-Dmaven.repo.local=" + repository, "-f", pom.toString()));
+        List<String> command = new ArrayList<>(List.of(
+                "mvn",
+                "--batch-mode",
+                "--quiet",
+                "-P-static-analysis",
+                "-Dmaven.repo.local=" + repository,
+                "-f",
+                pom.toString()));
         command.addAll(List.of(arguments));
-        Tool.run(LIMIT, Map.of(), command).checked();
+        Tool.run(LIMIT, Clusters.QUICK_MAVEN, command).checked();
     }
 
     /** What is needed of one, so that nobody else's build is in the way. */

@@ -4,6 +4,7 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 
 /** Starts the clusters of the tests, below {@code target/it} of this module. */
 public final class Clusters {
@@ -13,6 +14,12 @@ public final class Clusters {
 
     /** The same for a program that runs a hundred others, or has to be built first. */
     public static final Duration LONG_PATIENCE = Duration.ofMinutes(10);
+
+    /** Without the second compiler, a JVM that ends within seconds needs about half the CPU time. */
+    public static final String QUICK_JVM = "-XX:TieredStopAtLevel=1";
+
+    /** The same as variables for Maven. */
+    public static final Map<String, String> QUICK_MAVEN = Map.of("MAVEN_OPTS", QUICK_JVM);
 
     private Clusters() {}
 
