@@ -2,6 +2,8 @@ package io.trivet.torture;
 
 import io.trivet.torture.fault.FaultChoice;
 import io.trivet.torture.options.UsageException;
+import io.trivet.torture.takeover.TakeoverOptions;
+import io.trivet.torture.takeover.TakeoverRun;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,6 +13,7 @@ public final class Torture {
     private static final String HELP = """
             Usage: bin/torture [OPTION…]           breaks a cluster of its own under load and checks every answer
                    bin/torture check HISTORY       checks a history that was recorded before
+                   bin/torture takeover [OPTION…]  loses a site under load, lets the other take over, and checks what is lost
 
               --seconds N     how long the load and the faults last; 60 by default
               --seed N        of the faults and the operations; drawn and printed by default
@@ -24,6 +27,11 @@ public final class Torture {
               --tokens        the nodes ask for tokens
               --etcd          half of the clients speak etcd's API, about the same keys
               --report DIR    where the history, report.html and the nodes' folders go; data/torture/seed-N by default
+
+            takeover has --seconds (20 by default), --seed and --report, and:
+              --one-site      two of three voters are lost, instead of three voters with three observers 20 ms away
+              --kills N       how often the command and nodes that are left are killed during the takeover; 0 by default
+              --loss N        how many seconds of acknowledged writes may be lost; 1 by default
 
             Exit code: 0 every check holds, 1 a violation was found, 2 it could not run.
             """;
@@ -43,6 +51,10 @@ public final class Torture {
         try {
             if (!arguments.isEmpty() && arguments.get(0).equals("check")) {
                 return CheckCommand.run(arguments.subList(1, arguments.size()), System.out, System.err);
+            }
+            if (!arguments.isEmpty() && arguments.get(0).equals("takeover")) {
+                boolean holds = TakeoverRun.run(TakeoverOptions.parse(arguments.subList(1, arguments.size())));
+                return holds ? CheckCommand.CORRECT : CheckCommand.VIOLATION;
             }
             TortureResult result = new TortureRun(TortureOptions.parse(arguments, FaultChoice.names())).run();
             return result.holds() ? CheckCommand.CORRECT : CheckCommand.VIOLATION;

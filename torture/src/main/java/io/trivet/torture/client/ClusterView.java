@@ -13,7 +13,8 @@ public record ClusterView(
         @JsonProperty("term") long term,
         @JsonProperty("revision") long revision,
         @JsonProperty("level") int level,
-        @JsonProperty("members") List<Member> members) {
+        @JsonProperty("members") List<Member> members,
+        @JsonProperty("takeover") @Nullable Takeover takeover) {
 
     /** Whether this answer comes from the node and says that the node itself leads. */
     public boolean isLedBy(String node) {
@@ -22,6 +23,16 @@ public record ClusterView(
                         .anyMatch(member ->
                                 member.id().equals(node) && member.role().equals("leader"));
     }
+
+    /**
+     * The takeover that the cluster has come from.
+     *
+     * @param revision the old and the new cluster agree on all up to it
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Takeover(
+            @JsonProperty("id") String id,
+            @JsonProperty("revision") long revision) {}
 
     /** One member; the indexes are 0 when the member is unreachable. */
     @JsonIgnoreProperties(ignoreUnknown = true)

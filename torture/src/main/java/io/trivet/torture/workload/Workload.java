@@ -3,6 +3,7 @@ package io.trivet.torture.workload;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Concurrent load on all nodes of a cluster, recorded in a {@link History}. */
+/** Concurrent load on the nodes of a cluster, recorded in a {@link History}. */
 public final class Workload implements AutoCloseable {
 
     private static final Duration LAST_CALL = Duration.ofSeconds(20);
@@ -24,12 +25,11 @@ public final class Workload implements AutoCloseable {
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean stopped;
 
-    private Workload(LocalCluster cluster, WorkloadSpec spec, History history) {
+    private Workload(List<NodeProcess> nodes, WorkloadSpec spec, History history) {
         this.spec = spec;
         this.history = history;
-        this.nodes = cluster.nodes().stream()
-                .map(node -> new RecordingClient(node, history))
-                .toList();
+        this.nodes =
+                nodes.stream().map(node -> new RecordingClient(node, history)).toList();
         this.threads = Executors.newFixedThreadPool(spec.clients());
     }
 
@@ -39,12 +39,25 @@ public final class Workload implements AutoCloseable {
      * @param firstClient the first one's number; loads that share a history need different numbers
      */
     public static Workload start(LocalCluster cluster, WorkloadSpec spec, History history, Seed seed, int firstClient) {
-        Workload load = new Workload(cluster, spec, history);
+        return start(cluster.nodes(), spec, history, seed, firstClient);
+    }
+
+    /** The same for some nodes of a cluster. */
+    public static Workload start(
+            List<NodeProcess> nodes, WorkloadSpec spec, History history, Seed seed, int firstClient) {
+        Workload load = new Workload(nodes, spec, history);
         for (int i = firstClient; i < firstClient + spec.clients(); i++) {
             LoadClient client = new LoadClient(i, spec, load.nodes, seed.stream(i), () -> load.stopped);
             load.clients.add(load.threads.submit(client));
         }
         return load;
+    }
+
+    /** As {@link #readAll(Duration)}, without any load before it. */
+    public static void readAll(List<NodeProcess> nodes, WorkloadSpec spec, History history, Duration limit) {
+        try (Workload readers = new Workload(nodes, spec, history)) {
+            readers.readAll(limit);
+        }
     }
 
     /** Waits until this many more writes are acknowledged. */

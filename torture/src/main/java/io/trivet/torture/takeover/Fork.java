@@ -1,0 +1,98 @@
+package io.trivet.torture.takeover;
+
+import io.trivet.torture.history.HistoryChecker;
+import io.trivet.torture.history.Operation;
+import io.trivet.torture.history.Operation.Kind;
+import io.trivet.torture.history.Operation.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Where the history of a cluster and that of its takeover part. The new cluster must have all of the old history up to one
+ * revision, and nothing behind it. So the operations that saw or made a later revision are taken out, and the rest of both
+ * histories must pass {@link HistoryChecker} as one.
+ *
+ * @param revision the last one of the old cluster that the new one has
+ * @param lost the operations that were taken out
+ * @param loss how long before the cut the first of them had ended; zero if none had
+ * @param violations empty if nothing is wrong
+ */
+public record Fork(long revision, List<Operation> lost, Duration loss, List<String> violations) {
+
+    /** A takeover raises the revision by at least so much. */
+    static final long JUMP = 1_000_000_000;
+
+    /** Each costs a check of the whole history. More are needed only if so many writes in a row leave no record. */
+    private static final int MOST_CANDIDATES = 20;
+
+    /**
+     * Finds the fork and checks both histories.
+     *
+     * @param before the operations on the old cluster
+     * @param after those on the new one, which read every key before they write it
+     * @param promised a revision that the new cluster must have
+     * @param cut when the old cluster was lost, by the clock of the operations
+     * @param allowed how long before the cut an operation may have ended that is taken out
+     */
+    public static Fork find(List<Operation> before, List<Operation> after, long promised, long cut, Duration allowed) {
+        List<Operation> kept = after.stream()
+                .filter(read -> read.op() == Kind.READ && read.revision() > 0 && read.revision() < JUMP)
+                .toList();
+        long shown = Math.max(
+                promised, kept.stream().mapToLong(Operation::revision).max().orElse(0));
+        Fork best = at(shown, before, after, cut, allowed);
+        for (long candidate : withoutTrace(before, kept, shown)) {
+            Fork later = at(candidate, before, after, cut, allowed);
+            best = later.violations().isEmpty() ? later : best;
+        }
+        return best;
+    }
+
+    /** How many acknowledged writes the new cluster lacks. */
+    public long lostWrites() {
+        return lost.stream().filter(Operation::isAppliedWrite).count();
+    }
+
+    /** The new cluster may also have the writes right behind its newest record, if their keys were deleted in the end. */
+    private static List<Long> withoutTrace(List<Operation> before, List<Operation> kept, long shown) {
+        Set<String> present = kept.stream().map(Operation::key).collect(Collectors.toSet());
+        return before.stream()
+                .filter(write -> write.isAppliedWrite() && write.revision() > shown)
+                .sorted(Comparator.comparingLong(Operation::revision))
+                .takeWhile(write -> !present.contains(write.key()))
+                .limit(MOST_CANDIDATES)
+                .map(Operation::revision)
+                .toList();
+    }
+
+    private static Fork at(long revision, List<Operation> before, List<Operation> after, long cut, Duration allowed) {
+        List<Operation> lost = before.stream()
+                .filter(operation -> reached(operation) > revision)
+                .sorted(Comparator.comparingLong(Operation::end))
+                .toList();
+        Duration loss = Duration.ofNanos(
+                lost.isEmpty() ? 0 : Math.max(0, cut - lost.get(0).end()));
+        List<String> violations = new ArrayList<>();
+        if (loss.compareTo(allowed) > 0) {
+            violations.add("lost, though it ended " + loss.toMillis() + " ms before the cut: " + lost.get(0));
+        }
+        after.stream()
+                .filter(answer -> answer.outcome() == Outcome.OK && answer.storeRevision() < revision + JUMP)
+                .findFirst()
+                .ifPresent(answer -> violations.add("the revision has not jumped from " + revision + ": " + answer));
+        Stream<Operation> common = before.stream().filter(operation -> reached(operation) <= revision);
+        violations.addAll(
+                HistoryChecker.check(Stream.concat(common, after.stream()).toList()));
+        return new Fork(revision, lost, loss, List.copyOf(violations));
+    }
+
+    /** The newest revision that an operation saw or made; 0 without an answer. */
+    private static long reached(Operation operation) {
+        return Math.max(operation.revision(), operation.storeRevision());
+    }
+}

@@ -1,0 +1,76 @@
+package io.trivet.torture.takeover;
+
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+
+/** Begins a takeover, kills the command and some of the nodes that are left at a random moment, and starts the nodes again. */
+final class Kills {
+
+    /** About as long as the nodes need from the decision until they serve. */
+    private static final int WINDOW_MILLIS = 1_500;
+
+    private final Sites sites;
+    private final Random random;
+    private final ExecutorService threads;
+
+    Kills(Sites sites, Random random, ExecutorService threads) {
+        this.sites = sites;
+        this.random = random;
+        this.threads = threads;
+    }
+
+    /** Most of the command's time passes before anything is written, so three of four kills wait for the decision. */
+    void once() {
+        List<NodeProcess> nodes = new ArrayList<>(sites.left());
+        NodeProcess asked = nodes.get(random.nextInt(nodes.size()));
+        Collections.shuffle(nodes, random);
+        List<NodeProcess> victims = nodes.subList(0, 1 + random.nextInt(nodes.size()));
+        boolean waits = random.nextInt(4) > 0;
+        double share = random.nextDouble();
+        long millis = Math.round(share * share * WINDOW_MILLIS); // the first steps are the shortest
+
+        Future<?> command = threads.submit(() -> sites.takeOver(asked));
+        if (waits) {
+            Poll.until("the takeover is decided", Sites.PATIENCE, () -> command.isDone() || decided());
+        }
+        Poll.pause(Duration.ofMillis(millis));
+        victims.parallelStream().forEach(NodeProcess::kill9);
+        command.cancel(true);
+        System.out.println("  killed the command and " + victims + ", " + millis + " ms after "
+                + (waits ? "the decision was seen" : "its start"));
+        victims.forEach(NodeProcess::start);
+        for (NodeProcess node : nodes) {
+            Poll.until(node + " answers again", Sites.PATIENCE, () -> answers(node));
+        }
+    }
+
+    private static boolean answers(NodeProcess node) {
+        if (!node.alive()) {
+            throw new IllegalStateException(node + " ended by itself; its log ends:\n" + node.logTail());
+        }
+        return node.client().cluster().isPresent();
+    }
+
+    private boolean decided() {
+        try {
+            for (NodeProcess node : sites.left()) {
+                if (Files.readString(node.dataDir().resolve("node.json")).contains("\"takeover\"")) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.trivet.torture.takeover;
+
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.DelayLine;
+import io.trivet.torture.cluster.Links;
+import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Own;
+import io.trivet.torture.cluster.Tool;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * A cluster whose majority is going to be lost. Closing it kills all nodes.
+ *
+ * @param lost the nodes that are going to be lost
+ * @param left those that take over
+ */
+public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProcess> left) implements AutoCloseable {
+
+    /** How long anything may take that must happen at last. */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final Duration ROUND_TRIP = Duration.ofMillis(20);
+    private static final int SITE = 3;
+
+    /**
+     * Starts three voters, and three observers 20 ms away, in network namespaces.
+     *
+     * @param spec makes the properties of a cluster of so many nodes
+     * @throws IllegalStateException when the machine does not permit it
+     */
+    public static Sites two(Path parent, Function<Integer, ClusterSpec> spec) {
+        DelayLine.missing().ifPresent(reason -> {
+            throw new IllegalStateException(reason);
+        });
+        return start(parent, spec.apply(2 * SITE).withOwn(Own.NETWORK), cluster -> {
+            List<NodeProcess> nodes = cluster.nodes();
+            Sites sites = new Sites(cluster, nodes.subList(0, SITE), nodes.subList(SITE, nodes.size()));
+            cluster.demoteLast(SITE, PATIENCE);
+            Links links = cluster.links().orElseThrow();
+            links.delay(sites.lost, sites.left, ROUND_TRIP);
+            Duration measured = links.roundTrip(sites.lost.get(0), sites.left.get(0));
+            if (measured.compareTo(ROUND_TRIP) < 0) {
+                throw new IllegalStateException("a round trip between the sites takes only " + measured);
+            }
+            System.out.println("  a round trip between the sites takes " + measured.toNanos() / 1000 + " us");
+            return sites;
+        });
+    }
+
+    /** Starts three voters, of which a follower is going to be left. */
+    public static Sites one(Path parent, Function<Integer, ClusterSpec> spec) {
+        return start(parent, spec.apply(SITE), cluster -> {
+            NodeProcess follower = cluster.others(cluster.awaitLeader(PATIENCE)).get(0);
+            return new Sites(cluster, cluster.others(follower), List.of(follower));
+        });
+    }
+
+    private static Sites start(Path parent, ClusterSpec spec, Function<LocalCluster, Sites> divide) {
+        LocalCluster cluster = LocalCluster.start(parent, spec);
+        try {
+            cluster.awaitReady(PATIENCE);
+            cluster.awaitRaisedLevel(PATIENCE);
+            return divide.apply(cluster);
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Kills the lost nodes at once. */
+    public void kill() {
+        lost.parallelStream().forEach(NodeProcess::kill9);
+    }
+
+    /** The ids of the lost nodes, with commas between. */
+    public String lostIds() {
+        return lost.stream().map(NodeProcess::id).collect(Collectors.joining(","));
+    }
+
+    /** Runs {@code bin/trivet takeover} at a node. An interrupt kills the command. */
+    public Tool takeOver(NodeProcess asked) {
+        List<String> command = new ArrayList<>(List.of("bin/trivet", "takeover", "--yes", "--lost", lostIds()));
+        command.addAll(asked.endpoint());
+        return Tool.run(PATIENCE, Map.of(), command);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
