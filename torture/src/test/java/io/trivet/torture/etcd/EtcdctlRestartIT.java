@@ -13,9 +13,7 @@ import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A watch, a lease and a lock of etcdctl outlast the nodes that serve them. */
 @Tag("full")
 class EtcdctlRestartIT {
-    private final List<Process> clients = new ArrayList<>();
+    private final List<Etcdctl> clients = new ArrayList<>();
     private int puts;
 
     @Test
@@ -39,12 +37,13 @@ class EtcdctlRestartIT {
                 Clusters.start(ClusterSpec.of("etcdctl-restart", 3).steady())) {
             URI node = cluster.nodes().get(0).http();
             String endpoints = ClientAccess.to(cluster).endpoints();
-            Path watch = start(folder, endpoints, "watch", "--prefix", "news/", "--rev=1");
-            Path lock = start(folder, endpoints, "lock", "--ttl=20", "printer");
+            Etcdctl watch = start(folder, endpoints, "watch", "--prefix", "news/", "--rev=1");
+            Etcdctl lock = start(folder, endpoints, "lock", "--ttl=20", "printer");
             String lease = Etcd.etcdctl(node, "lease", "grant", "20").split(" ", -1)[1];
             Etcd.etcdctl(node, "put", "session", "here", "--lease=" + lease);
-            Path renewals = start(folder, endpoints, "lease", "keep-alive", lease);
-            Poll.until("the lock is held", Clusters.PATIENCE, () -> !read(lock).isEmpty());
+            Etcdctl renewals = start(folder, endpoints, "lease", "keep-alive", lease);
+            Poll.until(
+                    "the lock is held", Clusters.PATIENCE, () -> !lock.output().isEmpty());
 
             for (NodeProcess stopped : cluster.nodes()) {
                 stopped.terminate();
@@ -53,17 +52,17 @@ class EtcdctlRestartIT {
                 stopped.kill9();
                 putAndWatch(cluster, stopped, watch);
             }
-            int before = read(renewals).length();
+            int before = renewals.output().length();
             Poll.until(
                     "the lease is renewed",
                     Clusters.PATIENCE,
-                    () -> read(renewals).length() > before);
+                    () -> renewals.output().length() > before);
             assertEquals("session\nhere\n", Etcd.etcdctl(node, "get", "session"));
             String holder = Etcd.etcdctl(node, "get", "--prefix", "printer/", "--keys-only");
-            assertEquals(read(lock).strip(), holder.strip());
-            assertTrue(clients.stream().allMatch(Process::isAlive));
+            assertEquals(lock.output().strip(), holder.strip());
+            assertTrue(clients.stream().allMatch(Etcdctl::runs));
         } finally {
-            clients.forEach(Process::destroyForcibly);
+            clients.forEach(Etcdctl::kill9);
         }
     }
 
@@ -110,7 +109,7 @@ class EtcdctlRestartIT {
     }
 
     /** Writes while a node is down, waits until the watch has told all so far, and starts the node. */
-    private void putAndWatch(LocalCluster cluster, NodeProcess down, Path watch) {
+    private void putAndWatch(LocalCluster cluster, NodeProcess down, Etcdctl watch) {
         NodeProcess other = cluster.others(down).get(0);
         cluster.awaitLeader(Clusters.PATIENCE, leader -> leader != down);
         puts++;
@@ -119,26 +118,15 @@ class EtcdctlRestartIT {
                 .mapToObj(put -> "PUT\nnews/" + put + "\nnew\n")
                 .collect(Collectors.joining());
         Poll.until(
-                "the watch has told all", Clusters.PATIENCE, () -> read(watch).equals(all));
+                "the watch has told all",
+                Clusters.PATIENCE,
+                () -> watch.output().equals(all));
         Clusters.revive(cluster);
     }
 
-    /** Returns the file that gets what it prints. */
-    private Path start(Path folder, String endpoints, String... command) throws IOException {
-        Path output = folder.resolve(command[0]);
-        ProcessBuilder builder = new ProcessBuilder(Etcd.command(endpoints, command))
-                .redirectOutput(output.toFile())
-                .redirectError(folder.resolve(command[0] + ".err").toFile());
-        builder.environment().put("ETCDCTL_API", "3");
-        clients.add(builder.start());
-        return output;
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private Etcdctl start(Path folder, String endpoints, String... command) throws IOException {
+        Etcdctl client = Etcdctl.start(folder, endpoints, command);
+        clients.add(client);
+        return client;
     }
 }

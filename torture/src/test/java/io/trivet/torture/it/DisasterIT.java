@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class DisasterIT {
 
     private static final String PAGE = "docs/backup.md";
-    private static final String SECTION = "Disaster: the majority is gone";
+    private static final String SECTION = "Only disks are left";
     private static final int SAVE = 0;
     private static final int RESTORE = 1;
     private static final int CHECK = 2;

@@ -1,0 +1,129 @@
+package io.trivet.torture.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.trivet.torture.client.ClusterView;
+import io.trivet.torture.client.Reply;
+import io.trivet.torture.client.WriteOptions;
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.DelayLine;
+import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.takeover.Sites;
+import io.trivet.torture.takeover.TakeoverOptions;
+import io.trivet.torture.takeover.TakeoverRun;
+import io.trivet.torture.workload.Seed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The majority is lost, and the commands of docs/backup.md let the nodes that are left take over. */
+@Tag("full")
+class TakeoverIT {
+
+    private static final String PAGE = "docs/backup.md";
+    private static final Path PARENT = Path.of("target", "it");
+    private static final String FOURTH_RELEASE = "eb6e410bf01ea11e6ad51904dc43317483e9b225";
+    private static final int TAKE_OVER = 0;
+    private static final int FIND_MISSING = 1;
+    private static final int LEFT_OUT = 7;
+
+    /**
+     * A short run of {@code bin/torture takeover}. A busy machine may lose more than a second, but nothing that the second site had
+     * before the cut.
+     */
+    @Test
+    void when_aSiteIsCutOffAndKilled_then_theOtherLacksOnlyTheLastWrites(@TempDir Path folder) throws IOException {
+        assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
+        Page disaster = Page.section(PAGE, "Disaster: the majority is gone");
+        assertEquals(2, disaster.blocks().size(), "blocks of commands in the section");
+        String name = "takeover-two-sites";
+        long seed = Seed.announce("TakeoverIT").value();
+        TakeoverOptions options =
+                new TakeoverOptions(Duration.ofSeconds(1), seed, false, 0, Clusters.PATIENCE, PARENT.resolve(name));
+        try (Sites sites = Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes))) {
+            TakeoverRun run = new TakeoverRun(options, sites);
+            run.loseAndTakeOver(node -> disaster.run(
+                    TAKE_OVER,
+                    Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString()),
+                    Clusters.PATIENCE));
+            Verdict.assertNone("only the last writes are lost", run.check());
+
+            NodeProcess node = sites.left().get(0);
+            ClusterView view = Poll.untilPresent(node + " answers", Clusters.PATIENCE, node.client()::cluster);
+            Path missing = folder.resolve("missing.ndjson");
+            Map<String, String> variables = Map.of(
+                    "DATA", sites.lost().get(0).dataDir().toString(),
+                    "REVISION", Long.toString(view.takeover().revision()),
+                    "ENDPOINT", node.http().toString());
+            disaster.replace("missing.ndjson", missing.toString())
+                    .replace(
+                            "old-site.trivet", folder.resolve("old-site.trivet").toString())
+                    .run(FIND_MISSING, variables, Clusters.PATIENCE);
+            assertTrue(Files.readString(missing).contains('"' + TakeoverRun.ONLY_OLD + '"'));
+            assertEquals(404, node.client().get(TakeoverRun.ONLY_OLD).status());
+        }
+    }
+
+    @Test
+    void when_aNodeOfTheLastReleaseIsLeft_then_itIsRefused_butOnceThatIsLostToo_itWorks() throws IOException {
+        ProjectRoot release = Release.build(FOURTH_RELEASE);
+        try (LocalCluster cluster = LocalCluster.layOut(PARENT, ClusterSpec.of("takeover-old-release", 3))) {
+            NodeProcess voter = cluster.nodes().get(0);
+            NodeProcess old = cluster.nodes().get(1);
+            NodeProcess today = cluster.nodes().get(2);
+            voter.install(release);
+            old.install(release);
+            Clusters.revive(cluster);
+            cluster.awaitRaisedLevel(Clusters.PATIENCE);
+            cluster.demoteLast(1, Clusters.PATIENCE);
+            Poll.until("a write", Clusters.PATIENCE, () -> put(voter, "before"));
+            Poll.until(today + " has the write", Clusters.PATIENCE, () -> has(today, "before"));
+
+            voter.kill9();
+            Path identity = today.dataDir().resolve("node.json");
+            String before = Files.readString(identity);
+            Tool refused = new Sites(cluster, List.of(voter), List.of(old, today)).takeOver(today);
+            System.out.print(refused.messages().indent(2));
+            assertNotEquals(0, refused.exitCode());
+            assertTrue(
+                    refused.messages().contains(old.id()) && refused.messages().contains("needs 0.5.0"),
+                    refused::toString);
+            assertEquals(before, Files.readString(identity));
+
+            old.kill9();
+            new Sites(cluster, List.of(voter, old), List.of(today))
+                    .takeOver(today)
+                    .checked();
+            Poll.until(today + " serves what it had", Clusters.PATIENCE, () -> has(today, "before"));
+            Poll.until("a write", Clusters.PATIENCE, () -> put(today, "after"));
+
+            old.start();
+            OptionalInt exit = old.awaitExit(Clusters.PATIENCE);
+            assertEquals(OptionalInt.of(LEFT_OUT), exit, old::logTail);
+            assertTrue(has(today, "after"));
+        }
+    }
+
+    private static boolean put(NodeProcess node, String value) {
+        return node.client().put("key", value, WriteOptions.PLAIN).ok();
+    }
+
+    private static boolean has(NodeProcess node, String value) {
+        return node.client().get("key") instanceof Reply.Answered answer
+                && answer.text().equals(value);
+    }
+}
