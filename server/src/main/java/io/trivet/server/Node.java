@@ -171,7 +171,7 @@ public final class Node implements AutoCloseable {
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves
         opened(() -> closing.set(true));
         LOG.info("{} has started", config.nodeId());
-        raft.takeovers().followed().thenRun(() -> {
+        raft.takeovers().whenFollowed(() -> {
             ExecutorService thread = scheduler.pool("trivet-restart", 1);
             thread.execute(() -> restart(fatal));
             thread.shutdown();

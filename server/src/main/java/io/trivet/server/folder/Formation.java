@@ -28,6 +28,11 @@ public record Formation(
         return members.stream().anyMatch(member -> member.instance().equals(instance));
     }
 
+    /** Whether this formation has come from a takeover, in which a member had the newest log. */
+    public boolean hasSource(String nodeId) {
+        return takeover != null && takeover.source().equals(nodeId);
+    }
+
     /**
      * Whether this cluster has taken over from a member's, directly or through others; or without that member, before it has heard of
      * the member's own takeover.

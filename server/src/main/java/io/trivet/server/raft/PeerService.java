@@ -115,7 +115,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     }
 
     /** Introduces this node until it is part of a cluster. */
-    private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) throws IOException {
+    private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) {
         if (kind == PeerRequest.Kind.PRESENCE) {
             return done(PeerResponse.ok(Takeovers.presenceAtStart(folder.identity())));
         }

@@ -58,7 +58,7 @@ public final class LogFork {
     private static boolean prepare(DataFolder folder, Store store) throws IOException {
         Formation formation = Objects.requireNonNull(folder.identity().formation());
         Takeover takeover = Objects.requireNonNull(formation.takeover());
-        if (takeover.source().equals(folder.identity().nodeId())) {
+        if (formation.hasSource(folder.identity().nodeId())) {
             append(folder, formation, takeover);
             return true;
         }

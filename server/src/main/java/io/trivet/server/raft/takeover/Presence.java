@@ -6,6 +6,7 @@ import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +31,20 @@ record Presence(NodeIdentity identity, boolean hasLeader) {
         return own != null && own.succeeds(asking.formation(), asking.instance()) ? own : null;
     }
 
-    byte[] encode() throws IOException {
+    byte[] encode() {
         return new ByteWriter(1 << 10)
                 .unsignedByte(VERSION)
-                .bytes(identity.encode())
+                .bytes(encode(identity))
                 .bool(hasLeader)
                 .toBytes();
+    }
+
+    static byte[] encode(NodeIdentity identity) {
+        try {
+            return identity.encode();
+        } catch (IOException e) { // it is written to memory
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Presence decode(byte[] bytes) throws IOException {

@@ -6,27 +6,66 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.membership.RemovedException;
+import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notes in the data folder that another formation has taken over, and whether this node goes on in it. Stateless. */
+/** Takes this node from its formation to the one that has taken over, or out of the cluster. Thread-safe; nothing blocks. */
 final class Succession {
     private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
-    private Succession() {}
+    private final DataFolder folder;
+    private final TakeoverCalls calls;
+    private final Executor disk;
+    private final FatalErrorHandler fatal;
+    private final CompletableFuture<Void> noted = new CompletableFuture<>();
+    private final CompletableFuture<Void> told = new CompletableFuture<>();
+
+    /** @param disk one thread, which writes the data folder's identity */
+    Succession(DataFolder folder, TakeoverCalls calls, Executor disk, FatalErrorHandler fatal) {
+        this.folder = folder;
+        this.calls = calls;
+        this.disk = disk;
+        this.fatal = fatal;
+    }
+
+    /** Runs a task as soon as a successor is noted. */
+    void whenNoted(Runnable task) {
+        noted.thenRun(task);
+    }
+
+    /** Runs a task when nothing is left to do but to restart, or to end. */
+    void whenDone(State state, Runnable task) {
+        told.thenRun(() -> {
+            if (folder.identity().state() == state) {
+                task.run();
+            }
+        });
+    }
 
     /**
-     * Notes a formation that succeeds this node's. A node follows only the first that it hears of, so of two takeovers by the same members
-     * at most one has a majority. On disk when this returns; one thread at a time.
-     *
-     * @return false when the formation is no successor, and nothing was noted
+     * Notes a formation in the data folder, if it succeeds this node's. A node follows only the first that it hears of, so of two takeovers
+     * by the same members at most one has a majority.
      */
-    static boolean note(DataFolder folder, Formation successor) throws IOException {
+    CompletableFuture<Void> follow(Formation successor) {
+        return Tasks.on(disk, () -> note(successor)).thenCompose(isNew -> {
+            if (!isNew) {
+                return CompletableFuture.completedFuture(null);
+            }
+            noted.complete(null);
+            return tellOthers(successor).thenRun(() -> told.complete(null));
+        });
+    }
+
+    private boolean note(Formation successor) throws IOException {
         NodeIdentity self = folder.identity();
         Formation own = self.formation();
         if (self.state() != State.MEMBER || own == null || !successor.succeeds(own, self.instance())) {
@@ -36,7 +75,12 @@ final class Succession {
         List<String> predecessors = takeover.predecessors();
         boolean goesOn = successor.hasFounder(self.instance())
                 && predecessors.get(predecessors.size() - 1).equals(own.id());
-        folder.update(self.admitted(successor).with(goesOn ? State.TAKING_OVER : State.LEFT_OUT, self.origin()));
+        try {
+            folder.update(self.admitted(successor).with(goesOn ? State.TAKING_OVER : State.LEFT_OUT, self.origin()));
+        } catch (IOException e) { // the node would go on in the old cluster
+            fatal.halt("the takeover cannot be noted in " + folder.root() + ": " + Disk.reason(e), null);
+            throw e;
+        }
         if (goesOn) {
             LOG.warn(
                     "takeover: {} go on without {}, with the data of {}, which was up to date {} s before; the old cluster"
@@ -48,6 +92,16 @@ final class Succession {
                     takeover.revision());
         }
         return true;
+    }
+
+    /** The source tells the others before it restarts. They would otherwise find it out only afterwards. */
+    private CompletableFuture<Void> tellOthers(Formation successor) {
+        NodeIdentity self = folder.identity();
+        List<Member> others = successor.hasSource(self.nodeId()) ? successor.members() : List.of();
+        return CompletableFuture.allOf(others.stream()
+                .filter(member -> !member.id().equals(self.nodeId()))
+                .map(member -> calls.tell(Survey.address(member), self))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** @throws RemovedException that says what to do, when a takeover has left this node out */

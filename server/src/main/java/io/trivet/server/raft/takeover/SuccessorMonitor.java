@@ -9,7 +9,6 @@ import io.trivet.server.raft.peer.PeerTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Finds out that other members have taken over. They send nothing to a member that they have left out, and one of their own may have
@@ -24,22 +23,21 @@ final class SuccessorMonitor {
     private final Members members;
     private final PeerTransport transport;
     private final TakeoverCalls calls;
-    private final Function<Formation, CompletableFuture<?>> follow;
+    private final Succession succession;
 
-    /** @param follow notes a successor */
     SuccessorMonitor(
             Scheduler scheduler,
             String self,
             Members members,
             PeerTransport transport,
             TakeoverCalls calls,
-            Function<Formation, CompletableFuture<?>> follow) {
+            Succession succession) {
         this.scheduler = scheduler;
         this.self = self;
         this.members = members;
         this.transport = transport;
         this.calls = calls;
-        this.follow = follow;
+        this.succession = succession;
     }
 
     /** Runs at the {@link #INTERVAL}. */
@@ -69,7 +67,7 @@ final class SuccessorMonitor {
                 .map(other -> calls.presence(other, deadline).thenCompose(presence -> {
                     Formation successor = presence == null ? null : presence.successorOf(members);
                     if (successor != null) {
-                        return follow.apply(successor).thenRun(() -> known.complete(null));
+                        return succession.follow(successor).thenRun(() -> known.complete(null));
                     } else if (presence != null && presence.isOf(members.formation()) && presence.hasLeader()) {
                         known.complete(null);
                     }

@@ -56,15 +56,26 @@ final class TakeoverCalls {
         return ask(of, Kind.REPORT_LOG, NOTHING, Deadline.after(DISK_PATIENCE, scheduler), LogReport::decode);
     }
 
+    CompletableFuture<LogReport> ownReport() {
+        return report(self);
+    }
+
     /**
-     * Has a member go on in another formation.
+     * Has the source of a takeover decide it.
      *
-     * @param bearer has the formation
-     * @return the member's presence afterwards; it may have followed another takeover before
+     * @param bearer has the new formation
+     * @return the source's presence afterwards; it may have followed another takeover before
      */
-    CompletableFuture<Presence> takeOver(Address member, NodeIdentity bearer, boolean decides) throws IOException {
-        Deadline deadline = Deadline.after(decides ? DISK_PATIENCE : PATIENCE, scheduler);
-        return ask(member, Kind.TAKE_OVER, bearer.encode(), deadline, Presence::decode);
+    CompletableFuture<Presence> decide(Address source, NodeIdentity bearer) {
+        Deadline deadline = Deadline.after(DISK_PATIENCE, scheduler);
+        return ask(source, Kind.TAKE_OVER, Presence.encode(bearer), deadline, Presence::decode);
+    }
+
+    /** Tells a member of the takeover that the source has decided. Completes with whether it has answered. */
+    CompletableFuture<Boolean> tell(Address member, NodeIdentity source) {
+        Deadline deadline = Deadline.after(PATIENCE, scheduler);
+        return ask(member, Kind.TAKE_OVER, Presence.encode(source), deadline, body -> true)
+                .exceptionally(failure -> false);
     }
 
     private interface Decoder<T> {

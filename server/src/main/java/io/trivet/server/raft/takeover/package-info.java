@@ -2,7 +2,7 @@
  * Makes the members that are left of a cluster a cluster of their own, when its majority is lost.
  *
  * <ol>
- *   <li>The node that an operator asks runs a {@code Survey} of all members, and {@code TakeoverPlan} makes a formation of it, or refuses.
+ *   <li>The node that an operator asks ({@code Coordinator}) runs a {@code Survey} of all members, and {@code TakeoverPlan} makes a formation of it, or refuses.
  *   <li>The member with the newest log writes the formation into its data folder ({@code Succession}). That is the decision.
  *   <li>It tells the others. A member that misses this finds it out by asking ({@code SuccessorMonitor}), and so does one that is left out.
  *   <li>Each member restarts its parts. {@code LogFork} appends the new cluster's first entries on the member with the newest log.

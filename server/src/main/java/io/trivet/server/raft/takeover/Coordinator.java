@@ -1,0 +1,106 @@
+package io.trivet.server.raft.takeover;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.folder.Takeover;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** What the node does that an operator asks: it surveys the members, and has the source decide. Used by one thread, which it blocks. */
+final class Coordinator {
+    private final Scheduler scheduler;
+    private final DataFolder folder;
+    private final Members members;
+    private final TakeoverCalls calls;
+    private final Succession succession;
+
+    Coordinator(Scheduler scheduler, DataFolder folder, Members members, TakeoverCalls calls, Succession succession) {
+        this.scheduler = scheduler;
+        this.folder = folder;
+        this.members = members;
+        this.calls = calls;
+        this.succession = succession;
+    }
+
+    /** @param lost as in {@link TakeoverPlan#make} */
+    Formation plan(@Nullable Set<String> lost) throws InterruptedException {
+        Survey.Result survey = Survey.run(scheduler, calls, members);
+        follow(survey.successor());
+        if (folder.identity().state() != State.MEMBER) {
+            throw overtaken();
+        }
+        return TakeoverPlan.make(survey, members.formation(), folder.identity().nodeId(), lost, Instant.now());
+    }
+
+    /** Returns the formation that has left out these members, also if another command has made it. */
+    Formation takeOver(Set<String> lost) throws InterruptedException {
+        Formation done = takenOverFrom(lost);
+        if (done != null) {
+            return done;
+        }
+        FailureException refusal = null;
+        try {
+            follow(decide(plan(lost)));
+        } catch (FailureException e) {
+            refusal = e;
+        }
+        done = takenOverFrom(lost);
+        if (done == null) {
+            throw refusal == null ? overtaken() : refusal;
+        }
+        return done;
+    }
+
+    /** This node's latest formation, if it has left out these members, and none of them was added again. */
+    private @Nullable Formation takenOverFrom(Set<String> lost) {
+        NodeIdentity self = folder.identity();
+        Formation latest = Objects.requireNonNull(self.formation());
+        Takeover takeover = latest.takeover();
+        if (takeover == null || !Set.copyOf(takeover.lost()).equals(lost) || self.state() == State.LEFT_OUT) {
+            return null;
+        } else if (self.state() == State.TAKING_OVER) {
+            return latest;
+        }
+        Membership now = calls.ownReport().join().membership(); // a crash may have set the store back
+        return lost.stream().allMatch(id -> now.member(id) == null) ? latest : null;
+    }
+
+    /** Returns the formation that the source has gone on in; null if it has refused. */
+    private @Nullable Formation decide(Formation planned) {
+        Member source = planned.members().stream()
+                .filter(member -> planned.hasSource(member.id()))
+                .findAny()
+                .orElseThrow();
+        try {
+            return calls.decide(Survey.address(source), folder.identity().admitted(planned))
+                    .join()
+                    .successorOf(members);
+        } catch (CompletionException e) {
+            throw FailureException.unknown("it is not known whether " + source.id() + " has decided the takeover: "
+                    + Threads.unwrap(e).getMessage());
+        }
+    }
+
+    private void follow(@Nullable Formation successor) {
+        if (successor != null) {
+            succession.follow(successor).join();
+        }
+    }
+
+    private FailureException overtaken() {
+        return folder.identity().state() == State.LEFT_OUT
+                ? TakeoverRefusal.LEFT_OUT.because(Succession.leftOut(folder))
+                : TakeoverRefusal.NOT_SETTLED.because("the members have found a leader or another takeover meanwhile");
+    }
+}
