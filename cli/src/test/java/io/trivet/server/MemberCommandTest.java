@@ -143,7 +143,9 @@ class MemberCommandTest {
         assertEquals(1, calls.get(), "a question that needs a leader would take until its timeout");
         assertEquals(ExitCode.CLUSTER.code(), ended.code);
         assertTrue(ended.out.contains("leader none") && ended.out.contains("node2"), ended.out);
-        assertEquals("trivet: the cluster has no leader; it needs a majority of its members\n", ended.err);
+        assertEquals(
+                "trivet: the cluster has no leader; it needs a majority of its members, or bin/trivet takeover if that is lost for good\n",
+                ended.err);
     }
 
     @Test

@@ -91,7 +91,7 @@ class TakeoverClusterTest {
                 CompletableFuture.supplyAsync(() -> takeover("root", "--yes --lost n1,n0"), OwnThread::run);
         for (Ended ended : List.of(takeover("root", "--yes --lost n0,n1"), second.join())) {
             assertEquals(0, ended.code(), ended::toString);
-            assertTrue(ended.out().contains("Left out for ever:  n0, n1\n"), ended::toString);
+            assertTrue(ended.out().contains("Left out:           n0, n1\n"), ended::toString);
         }
         assertEquals(200, cluster.ask(2, "GET", "/readyz", "").status());
         assertEquals("kept", client.get("k").orElseThrow().text());

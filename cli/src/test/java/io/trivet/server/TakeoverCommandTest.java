@@ -54,18 +54,18 @@ class TakeoverCommandTest {
     void when_theLostAreTyped_then_itTakesOver_andWaitsUntilTheClusterServes() {
         Ended ended = run("c, a  b\r\nyes\r\n", "takeover --endpoint " + node(PLAN, DECIDED));
         assertEquals(new Ended(0, """
-                Newest data:        e, revision 4711, 12.4 s old
+                Newest data:        e, revision 4711, last known to be up to date 12.4 s before
                 New cluster:        d, e
-                Left out for ever:  a, b, c
+                Left out:           a, b, c
                 Writes that only the lost members have will be missing.
                 Make sure that the lost members do not run. Then type their names:
                 Take over without them? This cannot be undone. Type yes or no:
-                The takeover is decided. The members restart with the data of e.
+                The takeover was decided at 2026-01-31T12:00:00Z.
                 d is loading its data, 50% of 2.0 KiB; it joins by itself.
                 The new cluster serves. It agrees with the old one up to revision 4711.
                 Next:
                   - Give your clients the new addresses: DOWN, DOWN
-                  - List only d, e as members in the configurations.
+                  - Change members to d, e in all configurations, also on lost machines.
                   - Save a backup: bin/trivet snapshot save FILE
                   - Add members until there are three, so that one may fail: bin/trivet member add
                 """.replace("DOWN", DOWN), ""), ended);

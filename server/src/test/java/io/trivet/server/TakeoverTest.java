@@ -77,7 +77,7 @@ class TakeoverTest extends ChangingCluster {
         start("a2", "a1", "a2");
         for (String id : List.of("a1", "a2")) {
             String advice = removed(id);
-            assertTrue(advice.contains("after revision " + revision) && advice.endsWith("member add " + id), advice);
+            assertTrue(advice.contains("after revision " + revision) && advice.contains("member add " + id), advice);
             assertTrue(nodes.get(id).node().isCompletedExceptionally(), "it has taken part in Raft");
             stop(id);
         }
@@ -160,7 +160,7 @@ class TakeoverTest extends ChangingCluster {
         assertEquals("v", read("b2", "k"));
         start("b1", "a1", "b1");
         start("a1", "a1");
-        assertTrue(removed("b1").contains("b2 are the cluster") && removed("a1").contains("b2 are the cluster"));
+        assertTrue(removed("b1").contains("consists of b2.") && removed("a1").contains("consists of b2."));
     }
 
     @Test
@@ -172,7 +172,7 @@ class TakeoverTest extends ChangingCluster {
         takenOver("b2", "a1", "b1");
         awaitVoters("b2");
         start("b1", "a1", "b1");
-        assertTrue(removed("b1").contains("b2 are the cluster"));
+        assertTrue(removed("b1").contains("consists of b2."));
     }
 
     /** Its own log is empty, and its configuration does not have the source as a voter. */
@@ -196,6 +196,11 @@ class TakeoverTest extends ChangingCluster {
         assertEquals("b1", takenOver("b2", "a1").path("newest").asText());
         awaitVoters("b1", "b2");
         assertEquals("last", read("b2", "k"));
+
+        // The same command does not pass for a second takeover, when the new cluster has lost its majority too.
+        stop(leader("b1"));
+        String left = nodes.keySet().iterator().next();
+        await(() -> told(takeOver(left, "a1")).equals("409 lost_differs"));
     }
 
     @Test

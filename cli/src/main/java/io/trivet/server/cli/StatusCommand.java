@@ -50,7 +50,8 @@ final class StatusCommand implements Callable<Integer> {
         }
         print(spec.commandLine().getOut(), status);
         if (status.leader() == null) { // without one, the node could not tell in time whether the token allows more
-            throw new ClusterException("the cluster has no leader; it needs a majority of its members");
+            throw new ClusterException(
+                    "the cluster has no leader; it needs a majority of its members, or bin/trivet takeover if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
             print(spec.commandLine().getOut(), client.load());

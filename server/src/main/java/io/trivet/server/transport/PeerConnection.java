@@ -144,7 +144,7 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     private CompletableFuture<Session> opened(Deadline deadline) {
-        return deadline.bound(open(), () -> unreachable("it took too long"));
+        return deadline.bound(open(), () -> unreachable("timed out"));
     }
 
     /** Checks that the other side is alive; without an answer the connection is closed. */

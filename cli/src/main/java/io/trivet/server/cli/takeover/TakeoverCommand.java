@@ -116,7 +116,7 @@ public final class TakeoverCommand implements Callable<Integer> {
                 new Confirmation(terminal.in(), this::print).require(takeover, named);
                 takeover = calls.takeOver(takeover.lost());
             }
-            print("The takeover is decided. The members restart with the data of " + takeover.newest() + ".");
+            print(TakeoverText.decided(takeover));
             TakeoverText.result(takeover, new NewCluster(endpoints, client, takeover).await())
                     .forEach(this::print);
         }

@@ -19,20 +19,28 @@ public final class TakeoverText {
 
     /** One line for {@code trivet status}. */
     public static String origin(Takeover takeover) {
-        Instant time = takeover.time();
-        return "this cluster comes from a takeover"
-                + (time == null ? "" : " at " + time.truncatedTo(ChronoUnit.SECONDS))
-                + ", after revision " + takeover.revision() + ", which left out " + Names.show(takeover.lost());
+        return "this cluster comes from a takeover" + at(takeover) + ", after revision " + takeover.revision()
+                + ", which left out " + Names.show(takeover.lost());
     }
 
     static List<String> facts(Takeover takeover) {
         Duration age = takeover.age();
         return List.of(
                 "Newest data:        " + takeover.newest() + ", revision " + takeover.revision() + ", "
-                        + (age == null ? "of unknown age" : age(age) + " old"),
+                        + (age == null ? "of unknown age" : "last known to be up to date " + age(age) + " before"),
                 "New cluster:        " + Names.show(takeover.members()),
-                "Left out for ever:  " + Names.show(takeover.lost()),
+                "Left out:           " + Names.show(takeover.lost()),
                 "Writes that only the lost members have will be missing.");
+    }
+
+    /** The time shows whether an earlier command has made it. */
+    static String decided(Takeover takeover) {
+        return "The takeover was decided" + at(takeover) + ".";
+    }
+
+    private static String at(Takeover takeover) {
+        Instant time = takeover.time();
+        return time == null ? "" : " at " + time.truncatedTo(ChronoUnit.SECONDS);
     }
 
     private static String age(Duration age) {
@@ -52,7 +60,8 @@ public final class TakeoverText {
         lines.add("Next:");
         lines.add("  - Give your clients the new addresses: "
                 + Names.show(members.stream().map(Member::http).toList()));
-        lines.add("  - List only " + Names.show(takeover.members()) + " as members in the configurations.");
+        lines.add("  - Change members to " + Names.show(takeover.members())
+                + " in all configurations, also on lost machines.");
         lines.add("  - Save a backup: bin/trivet snapshot save FILE");
         if (takeover.members().size() < ENOUGH_MEMBERS) {
             lines.add("  - Add members until there are three, so that one may fail: bin/trivet member add");

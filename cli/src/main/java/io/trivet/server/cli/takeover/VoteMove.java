@@ -50,7 +50,8 @@ record VoteMove(ClusterStatus status, List<String> wanted) {
     /** Why no change should be made now; that may pass. */
     Optional<String> obstacle() {
         if (status.leader() == null) {
-            return Optional.of("the cluster has no leader");
+            return Optional.of(
+                    "the cluster has no leader; if its majority is lost for good, leave out --planned and --voters");
         }
         for (Member member : members(this::isWanted)) {
             if (!MemberProgress.answers(member)) {

@@ -42,7 +42,7 @@ class VoteMoveTest {
             LFD | 2 | 5 | 2 does not answer
             LFS | 2 | 5 | 2 has no space for more data: full
             LFR | 2 | 5 | 2 is still loading its data
-            FDD | 0 | 5 | the cluster has no leader
+            FDD | 0 | 5 | the cluster has no leader; if its majority is lost for good, leave out --planned and --voters
             LFF | 2 | 4 | observers need a cluster of level 5; upgrade all members
             LFFOOOOOOOOOOOOOOOOOOOOOOOOOOOOOO | 3 4 | 5 | there would be 31 observers, and a cluster has at most 30
             LDSR | 0 | 5 | ''

@@ -10,7 +10,6 @@ import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.Member;
-import io.trivet.statemachine.command.Membership;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
@@ -63,7 +62,7 @@ final class Coordinator {
     }
 
     /** This node's latest formation, if it has left out these members, and none of them was added again. */
-    private @Nullable Formation takenOverFrom(Set<String> lost) {
+    private @Nullable Formation takenOverFrom(Set<String> lost) throws InterruptedException {
         NodeIdentity self = folder.identity();
         Formation latest = Objects.requireNonNull(self.formation());
         Takeover takeover = latest.takeover();
@@ -72,8 +71,29 @@ final class Coordinator {
         } else if (self.state() == State.TAKING_OVER) {
             return latest;
         }
-        Membership now = calls.ownReport().join().membership(); // a crash may have set the store back
-        return lost.stream().allMatch(id -> now.member(id) == null) ? latest : null;
+        LogReport own = calls.ownReport().join(); // a crash may have set the store back
+        if (lost.stream().anyMatch(id -> own.membership().member(id) != null)) {
+            return null;
+        } else if (!own.hasLeader() && own.committed().getTerm() >= latest.firstTerm()) {
+            requireMajority(takeover);
+        }
+        return latest;
+    }
+
+    /** An old command must not pass for a second takeover, when the new cluster has lost its majority too. */
+    private void requireMajority(Takeover done) throws InterruptedException {
+        Takeover next;
+        try {
+            next = Objects.requireNonNull(plan(null).takeover());
+        } catch (FailureException e) {
+            if (TakeoverRefusal.MAJORITY_ANSWERS.is(e)) {
+                return;
+            }
+            throw e;
+        }
+        throw TakeoverRefusal.LOST_DIFFERS.because("the takeover of " + done.time()
+                + " has left these members out already; now " + "others do not answer: "
+                + String.join(", ", next.lost()) + "; start their nodes, or name them as lost");
     }
 
     /** Returns the formation that the source has gone on in; null if it has refused. */

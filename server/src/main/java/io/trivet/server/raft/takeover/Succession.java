@@ -116,14 +116,16 @@ final class Succession {
         NodeIdentity self = folder.identity();
         Formation successor = Objects.requireNonNull(self.formation());
         Takeover takeover = Objects.requireNonNull(successor.takeover());
-        return self.nodeId() + " is no member any more: since the takeover of " + takeover.time() + ", "
-                + names(successor) + " are the cluster " + self.clusterId()
+        return self.nodeId() + " is no member any more: since the takeover of " + takeover.time() + ", the cluster "
+                + self.clusterId() + " consists of " + names(successor)
                 + ". Its data folder may have writes after revision "
-                + takeover.revision() + " that they lack: save them with bin/snapshot save FILE --data-dir "
+                + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
                 + folder.root()
-                + " (docs/backup.md, \"What only the old site has\"). To bring the node back, move that folder away, list"
-                + " the new members in its configuration, and run bin/trivet member "
-                + (successor.hasFounder(self.instance()) ? "replace " : "add ") + self.nodeId();
+                + " (docs/backup.md, \"What only the old site has\"). To bring the node back, first list the"
+                + " new members in its configuration, then move that folder away, and run bin/trivet member "
+                + (successor.hasFounder(self.instance())
+                        ? "replace " + self.nodeId()
+                        : "add " + self.nodeId() + " --raft HOST:PORT --http HOST:PORT");
     }
 
     private static String names(Formation formation) {

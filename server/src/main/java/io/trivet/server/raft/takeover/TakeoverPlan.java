@@ -185,7 +185,8 @@ final class TakeoverPlan {
         }
         for (LogReport report : left) {
             if (!report.shortage().isEmpty()) {
-                throw TakeoverRefusal.NO_SPACE.because(report.id() + " has no space: " + report.shortage());
+                throw TakeoverRefusal.NO_SPACE.because(report.id()
+                        + " has no space, so make some, or stop its node and name it as lost: " + report.shortage());
             }
         }
     }

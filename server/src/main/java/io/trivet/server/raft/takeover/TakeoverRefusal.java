@@ -23,6 +23,16 @@ enum TakeoverRefusal {
 
     /** The failure of the takeover, of which nothing has happened. */
     FailureException because(String detail) {
-        return new FailureException(new Failure.Conflict(name().toLowerCase(Locale.ROOT), detail));
+        return new FailureException(new Failure.Conflict(code(), detail));
+    }
+
+    /** Whether a takeover has failed for this reason. */
+    boolean is(FailureException failed) {
+        return failed.failure() instanceof Failure.Conflict conflict
+                && conflict.code().equals(code());
+    }
+
+    private String code() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

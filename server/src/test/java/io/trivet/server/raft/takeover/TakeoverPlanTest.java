@@ -261,7 +261,9 @@ class TakeoverPlanTest {
     void when_aMemberCannotTakePart_then_itIsRefused() {
         siteB();
         reports.get(1).shortage = "its disk is full";
-        assertRefused("no_space: b2 has no space: its disk is full", SITE_A);
+        assertRefused(
+                "no_space: b2 has no space, so make some, or stop its node and name it as lost: its disk is full",
+                SITE_A);
         reports.get(2).hasLeader = true;
         assertRefused("not_settled: b3 still has a leader", SITE_A);
         starting = List.of("a2");
