@@ -30,15 +30,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The majority is lost, and the commands of docs/backup.md let the nodes that are left take over. */
+/** The majority is lost, and the commands of the manual let the nodes that are left take over. */
 @Tag("full")
 class TakeoverIT {
 
-    private static final String PAGE = "docs/backup.md";
     private static final Path PARENT = Path.of("target", "it");
     private static final String FOURTH_RELEASE = "eb6e410bf01ea11e6ad51904dc43317483e9b225";
-    private static final int TAKE_OVER = 0;
-    private static final int FIND_MISSING = 1;
     private static final int LEFT_OUT = 7;
 
     /**
@@ -48,8 +45,8 @@ class TakeoverIT {
     @Test
     void when_aSiteIsCutOffAndKilled_then_theOtherLacksOnlyTheLastWrites(@TempDir Path folder) throws IOException {
         assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
-        Page disaster = Page.section(PAGE, "Disaster: the majority is gone");
-        assertEquals(2, disaster.blocks().size(), "blocks of commands in the section");
+        Page disaster = Page.section("docs/backup.md", "Disaster: the majority is gone");
+        assertEquals(1, disaster.blocks().size(), "blocks of commands in the section");
         String name = "takeover-two-sites";
         long seed = Seed.announce("TakeoverIT").value();
         TakeoverOptions options =
@@ -57,9 +54,7 @@ class TakeoverIT {
         try (Sites sites = Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes))) {
             TakeoverRun run = new TakeoverRun(options, sites);
             run.loseAndTakeOver(node -> disaster.run(
-                    TAKE_OVER,
-                    Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString()),
-                    Clusters.PATIENCE));
+                    0, Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString()), Clusters.PATIENCE));
             Verdict.assertNone("only the last writes are lost", run.check());
 
             NodeProcess node = sites.left().get(0);
@@ -69,10 +64,11 @@ class TakeoverIT {
                     "DATA", sites.lost().get(0).dataDir().toString(),
                     "REVISION", Long.toString(view.takeover().revision()),
                     "ENDPOINT", node.http().toString());
-            disaster.replace("missing.ndjson", missing.toString())
+            Page.section("docs/takeover.md", "What only the old site has")
+                    .replace("missing.ndjson", missing.toString())
                     .replace(
                             "old-site.trivet", folder.resolve("old-site.trivet").toString())
-                    .run(FIND_MISSING, variables, Clusters.PATIENCE);
+                    .run(0, variables, Clusters.PATIENCE);
             assertTrue(Files.readString(missing).contains('"' + TakeoverRun.ONLY_OLD + '"'));
             assertEquals(404, node.client().get(TakeoverRun.ONLY_OLD).status());
         }

@@ -121,7 +121,7 @@ final class Succession {
                 + ". Its data folder may have writes after revision "
                 + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
                 + folder.root()
-                + " (docs/backup.md, \"What only the old site has\"). To bring the node back, first list the"
+                + " (docs/takeover.md, \"What only the old site has\"). To bring the node back, first list the"
                 + " new members in its configuration, then move that folder away, and run bin/trivet member "
                 + (successor.hasFounder(self.instance())
                         ? "replace " + self.nodeId()
