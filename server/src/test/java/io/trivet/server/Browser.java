@@ -1,5 +1,8 @@
 package io.trivet.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
@@ -13,7 +16,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,6 +34,31 @@ final class Browser implements AutoCloseable {
 
     /** How a WebDriver calls the id of an element. */
     private static final String ELEMENT = "element-6066-11e4-a52e-4f735466cecf";
+
+    // How a WebDriver calls keys.
+    static final String TAB = "\uE004";
+    static final String ENTER = "\uE007";
+    static final String LEFT = "\uE012";
+
+    /** In pixels of CSS. */
+    private enum Screen {
+        DESK(1280, 800, 1, "light"),
+        DARK(1280, 800, 1, "dark"),
+        ZOOMED(640, 400, 2, "light"),
+        PHONE(360, 740, 1, "light");
+
+        private final int width;
+        private final int height;
+        private final int scale;
+        private final String colours;
+
+        Screen(int width, int height, int scale, String colours) {
+            this.width = width;
+            this.height = height;
+            this.scale = scale;
+            this.colours = colours;
+        }
+    }
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -107,6 +137,63 @@ final class Browser implements AutoCloseable {
     void type(String label, String text) {
         String path = "//*[@id=//label[normalize-space()=\"" + label + "\"]/@for]";
         while (!act(path, "clear", Map.of()) || !act(path, "value", Map.of("text", text))) {}
+    }
+
+    /** Presses keys, one after the other, wherever the focus is. */
+    void press(String... keys) {
+        List<Map<String, String>> actions = Stream.of(keys)
+                .flatMap(key -> Stream.of("keyDown", "keyUp").map(type -> Map.of("type", type, "value", key)))
+                .toList();
+        post(session + "/actions", Map.of("actions", List.of(Map.of("type", "key", "id", "keys", "actions", actions))));
+    }
+
+    /**
+     * Checks the page as it is on each {@link Screen}: nothing lies beside the screen, and a screen reader has a name for
+     * everything that takes the focus. Saves a picture of each in {@code target/pictures}.
+     */
+    void checkScreens(String name) throws IOException {
+        Path pictures = Files.createDirectories(Path.of("target", "pictures"));
+        for (Screen screen : Screen.values()) {
+            use(screen);
+            String beside = run("return document.documentElement.scrollWidth - document.documentElement.clientWidth");
+            Files.write(pictures.resolve(name + "-" + screen.name().toLowerCase(Locale.ROOT) + ".png"), picture());
+            assertEquals("0", beside, "pixels beside the screen " + screen);
+        }
+        use(Screen.DESK);
+        for (JsonNode node : devTools("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
+            boolean takesFocus = node.path("properties")
+                    .valueStream()
+                    .anyMatch(property -> property.path("name").asText().equals("focusable"));
+            boolean isMain = node.at("/role/value").asText().equals("main");
+            assertFalse(takesFocus && !isMain && node.at("/name/value").asText().isBlank(), () -> "no name: " + node);
+        }
+    }
+
+    private void use(Screen screen) {
+        devTools(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of(
+                        "width",
+                        screen.width,
+                        "height",
+                        screen.height,
+                        "deviceScaleFactor",
+                        screen.scale,
+                        "mobile",
+                        false));
+        devTools(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", screen.colours))));
+    }
+
+    private byte[] picture() {
+        JsonNode picture =
+                devTools("Page.captureScreenshot", Map.of("captureBeyondViewport", true, "optimizeForSpeed", true));
+        return Base64.getDecoder().decode(picture.get("data").asText());
+    }
+
+    private JsonNode devTools(String command, Map<String, ?> parameters) {
+        return post(session + "/goog/cdp/execute", Map.of("cmd", command, "params", parameters));
     }
 
     /** Returns false when the page has replaced the element before something could be done with it. */

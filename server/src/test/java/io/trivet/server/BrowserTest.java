@@ -70,7 +70,7 @@ class BrowserTest {
     }
 
     @Test
-    void when_keysAndValuesAreMarkup_then_theyStayText() {
+    void when_keysAndValuesAreMarkup_then_theyStayText() throws Exception {
         String markup = "<img src=x onerror=document.title=0>";
         put("markup/%3Cimg%20src=x%20onerror=document.title=0%3E", markup + "<script>document.title=0</script>");
         browser.open(node.uri("/ui/#keys?in=markup/"));
@@ -78,6 +78,7 @@ class BrowserTest {
         browser.see(markup + "<script>");
         assertEquals("0", browser.run("return document.querySelectorAll('main img, main script').length"));
         assertEquals("Keys · Trivet", browser.run("return document.title"));
+        browser.checkScreens("keys");
     }
 
     @Test
