@@ -14,19 +14,16 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
 import io.undertow.server.HttpServerExchange;
-import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** Follows each request from its head to the end of its answer. Thread-safe; no method blocks. */
 public final class RequestLoad {
-    /** A key can have 4096 bytes, each of which can take six characters. */
-    private static final int MAX_SUBJECT = 1000;
-
     private static final double LEAST_SHOWN = 0.05; // a second
 
     private final Scheduler scheduler;
@@ -78,43 +75,35 @@ public final class RequestLoad {
         TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null && nanos >= slowNanos && !thread.lasts()) {
             thread.end(Wait.CLIENT, nanos);
-            slow.add(() -> String.format(
-                    Locale.ROOT,
-                    "%s %s took %d ms: %s; status %d, client %s%s",
-                    exchange.getRequestMethod(),
+            slow.add(() -> new SlowRequest(
+                    Instant.now().truncatedTo(ChronoUnit.MILLIS),
+                    exchange.getRequestMethod().toString(),
                     route,
-                    nanos / 1_000_000,
-                    waits(thread),
                     status,
-                    caller.address().getHostAddress(),
-                    subject(caller, Subject.of(exchange, path))));
+                    caller,
+                    Subject.of(exchange, path).stream().findFirst().orElseGet(Subject::none),
+                    nanos / 1_000_000,
+                    waits(thread)));
         }
     }
 
-    private static String waits(TimedRequest thread) {
-        return thread.waits().entrySet().stream()
+    private static Map<String, Long> waits(TimedRequest thread) {
+        Map<String, Long> millis = new LinkedHashMap<>();
+        thread.waits().entrySet().stream()
                 .filter(wait -> wait.getValue() >= 1_000_000)
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .map(wait -> wait.getKey().name().toLowerCase(Locale.ROOT) + " " + wait.getValue() / 1_000_000 + " ms")
-                .collect(Collectors.joining(", "));
-    }
-
-    /** What clients have chosen, if anything. It is in JSON and ASCII, so that it cannot look like another line. */
-    private static String subject(Caller caller, List<Subject> subjects) {
-        ObjectNode json = Json.object();
-        if (!caller.name().isEmpty()) {
-            json.put("token_name", caller.name());
-        }
-        subjects.stream().limit(1).forEach(subject -> json.setAll(subject.fields()));
-        if (json.isEmpty()) {
-            return "";
-        }
-        String text = ", " + new String(Json.asciiLine(json), StandardCharsets.US_ASCII).strip();
-        return text.length() <= MAX_SUBJECT ? text : text.substring(0, MAX_SUBJECT) + "...";
+                .forEach(
+                        wait -> millis.put(wait.getKey().name().toLowerCase(Locale.ROOT), wait.getValue() / 1_000_000));
+        return millis;
     }
 
     /** {@code GET /v1/load}. */
     public CompletableFuture<Response> get(Request ignored) {
+        return CompletableFuture.completedFuture(Response.json(200, Map.of(), json()));
+    }
+
+    /** The clients and the prefixes with the most requests, and the last slow requests. */
+    public ObjectNode json() {
         ObjectNode body = Json.object().put("node", nodeId);
         ArrayNode clients = body.putArray("clients");
         counts.clients().stream()
@@ -135,7 +124,9 @@ public final class RequestLoad {
                     RecordJson.put(prefix, "prefix", rate.item().array());
                     prefix.put("requests_per_second", rounded(rate.perSecond()));
                 });
-        return CompletableFuture.completedFuture(Response.json(200, Map.of(), body));
+        body.putArray("slow_requests")
+                .addAll(slow.last().stream().map(SlowRequest::json).toList());
+        return body;
     }
 
     private static double rounded(double perSecond) {

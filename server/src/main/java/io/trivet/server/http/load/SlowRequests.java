@@ -1,6 +1,9 @@
 package io.trivet.server.http.load;
 
 import io.trivet.server.concurrent.Scheduler;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -10,10 +13,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs slow requests, on a thread of its own: when all requests are slow, the log may be on the same disk. There are {@link #LINES}
- * a second, and then the number of the others. Thread-safe; no method blocks.
+ * a second, and then the number of the others. It keeps the last {@link #KEPT} of those that it has logged. Thread-safe; no method blocks.
  */
 final class SlowRequests {
     static final int LINES = 10;
+    static final int KEPT = 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
     private static final long SECOND = 1_000_000_000;
@@ -21,6 +25,7 @@ final class SlowRequests {
     private final Scheduler scheduler;
     private final Consumer<String> log;
     private final Executor writer;
+    private final Deque<SlowRequest> last = new ArrayDeque<>();
     private long second;
     private int lines;
     private int others;
@@ -37,19 +42,33 @@ final class SlowRequests {
         this.second = scheduler.nanoTime();
     }
 
-    /** @param line asked only if it is logged */
-    synchronized void add(Supplier<String> line) {
+    /** @param request asked only if it is logged */
+    synchronized void add(Supplier<SlowRequest> request) {
         long now = scheduler.nanoTime();
         if (now - second >= SECOND) {
             second = now;
             lines = 0;
         }
-        if (lines++ < LINES && write(line.get())) { // a line that the log does not take has its cost too
+        if (lines++ < LINES
+                && write(keep(request.get()).line())) { // a line that the log does not take has its cost too
             return;
         }
         if (others++ == 0) {
             scheduler.at(now + SECOND, this::tellOthers);
         }
+    }
+
+    private SlowRequest keep(SlowRequest request) {
+        if (last.size() == KEPT) {
+            last.removeLast();
+        }
+        last.addFirst(request);
+        return request;
+    }
+
+    /** The newest comes first. */
+    synchronized List<SlowRequest> last() {
+        return List.copyOf(last);
     }
 
     private boolean write(String line) {

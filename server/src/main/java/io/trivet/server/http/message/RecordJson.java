@@ -95,7 +95,7 @@ public final class RecordJson {
     }
 
     /** What {@link #put} has put, null if it has not. */
-    static byte @Nullable [] bytes(ObjectNode json, String name) {
+    public static byte @Nullable [] bytes(ObjectNode json, String name) {
         if (json.get(name) instanceof TextNode text) {
             return text.textValue().getBytes(StandardCharsets.UTF_8);
         }

@@ -1,16 +1,25 @@
 package io.trivet.server.http.load;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.server.auth.Caller;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.http.message.Subject;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 class SlowRequestsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Caller CALLER = Caller.unknown(InetAddress.getLoopbackAddress());
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final SlowRequests slow = new SlowRequests(scheduler, this::log);
@@ -27,7 +36,8 @@ class SlowRequestsTest {
 
     private void add(int requests) {
         for (int i = 0; i < requests; i++) {
-            slow.add(() -> "request " + ++texts);
+            slow.add(() -> new SlowRequest(
+                    Instant.EPOCH, "GET", "/get", 200, CALLER, Subject.none(), ++texts, Map.of("store", 1L)));
         }
     }
 
@@ -36,10 +46,28 @@ class SlowRequestsTest {
         add(25);
         assertEquals(SlowRequests.LINES, texts);
         assertEquals(SlowRequests.LINES, lines.size());
-        assertEquals("request 1", lines.get(0));
+        assertEquals("GET /get took 1 ms: store 1 ms; status 200, client 127.0.0.1", lines.get(0));
         lines.clear();
         scheduler.advance(SECOND);
         assertEquals(List.of("slow requests without a line: 15"), lines);
+    }
+
+    @Test
+    void when_requestsStaySlow_then_theLastAreKept() {
+        for (int i = 0; i < 3; i++) {
+            add(SlowRequests.LINES);
+            scheduler.advance(SECOND);
+        }
+        assertEquals(SlowRequests.KEPT, slow.last().size());
+        assertEquals(texts, slow.last().get(0).millis());
+    }
+
+    @Test
+    void when_keyIsLong_then_itsBeginningIsToldAsAPrefix() {
+        Subject key = Subject.ofKey("k".repeat(4096).getBytes(StandardCharsets.UTF_8));
+        JsonNode json = new SlowRequest(Instant.EPOCH, "GET", "/get", 200, CALLER, key, 1, Map.of()).json();
+        assertEquals("k".repeat(256), json.path("prefix").asText());
+        assertFalse(json.has("key"));
     }
 
     @Test
