@@ -101,6 +101,13 @@
           <include>logback.xml</include>
         </includes>
       </resource>
+      <resource>
+        <directory>../docs</directory>
+        <targetPath>ui</targetPath>
+        <includes>
+          <include>troubleshooting.md</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -49,7 +49,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: No node has given a backup for more than two hours, although one is due every hour
+              summary: No node knows of a backup from the last hour, although one is due every hour
+              runbook: docs/troubleshooting.md#there-is-no-new-backup
 
   - name: a new cluster that never gets a backup
     interval: 1m
@@ -63,7 +64,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: No node has given a backup for more than two hours, although one is due every hour
+              summary: No node knows of a backup from the last hour, although one is due every hour
+              runbook: docs/troubleshooting.md#there-is-no-new-backup
 
   - name: a keeps up, b is cut off, c has never answered, and d is behind for a moment
     interval: 1m
@@ -86,9 +88,60 @@ tests:
           - exp_labels: {severity: warning, member: b}
             exp_annotations:
               summary: b may lack more than 10 seconds of writes
+              runbook: docs/troubleshooting.md#a-member-is-behind
           - exp_labels: {severity: warning, member: c}
             exp_annotations:
               summary: c may lack more than 10 seconds of writes
+              runbook: docs/troubleshooting.md#a-member-is-behind
+
+  - name: a restart, four elections, and clients that are refused
+    interval: 10s
+    input_series:
+      - series: trivet_raft_term{instance="a"}
+        values: 1x11 2x11 3x11 4x11 5x99
+      - series: trivet_raft_term{instance="b"}
+        values: 1x3 0x3 1x3 0x3
+      - series: trivet_http_request_seconds_count{instance="a", route="/readyz", status="503"}
+        values: 0+5x99
+      - series: trivet_http_request_seconds_count{instance="a", route="/get", status="401"}
+        values: 0x20 3x79
+      - series: trivet_http_request_seconds_count{instance="b", route="/get", status="503"}
+        values: 0+1x99
+      - series: trivet_http_request_seconds_count{instance="b", route="none", status="429"}
+        values: 0+1x99
+      - series: trivet_http_request_seconds_count{instance="b", route="/get", status="403"}
+        values: 0+2x99
+    alert_rule_test:
+      - {eval_time: 7m, alertname: TrivetLeaderChanges}
+      - {eval_time: 1m, alertname: TrivetClientsRefused}
+      - eval_time: 9m
+        alertname: TrivetLeaderChanges
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The cluster has elected more than three leaders within 15 minutes
+              runbook: docs/troubleshooting.md#the-leader-changes-again-and-again
+      - eval_time: 4m
+        alertname: TrivetClientsRefused
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b refuses requests because it cannot serve them
+              runbook: docs/troubleshooting.md#clients-get-503
+      - eval_time: 4m
+        alertname: TrivetClientsThrottled
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b refuses requests of a client that asks too much
+              runbook: docs/troubleshooting.md#clients-get-429
+      - eval_time: 4m
+        alertname: TrivetClientsDenied
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b refuses requests whose token is missing, invalid or does not allow them
+              runbook: docs/troubleshooting.md#clients-get-401-or-403
 
   - name: everything at once
     interval: 10s
@@ -130,75 +183,88 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: The cluster has no leader, or a node that is cut off does not know yet that it no longer leads
+              runbook: docs/troubleshooting.md#there-is-no-leader
       - eval_time: 10m
         alertname: TrivetNodeKnowsNoLeader
         exp_alerts:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
               summary: b cannot reach the leader, or the majority is down
+              runbook: docs/troubleshooting.md#a-node-knows-no-leader
       - eval_time: 10m
         alertname: TrivetNodeDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, job: trivet}
             exp_annotations:
               summary: a does not answer
+              runbook: docs/troubleshooting.md#a-node-is-unreachable
       - eval_time: 10m
         alertname: TrivetMemberLags
         exp_alerts:
           - exp_labels: {severity: warning, member: c}
             exp_annotations:
               summary: c does not keep up with the leader
+              runbook: docs/troubleshooting.md#a-node-lags
       - eval_time: 10m
         alertname: TrivetWritesUnknown
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
               summary: Clients of b get 504 for writes
+              runbook: docs/troubleshooting.md#clients-get-504
       - eval_time: 10m
         alertname: TrivetDiskSlow
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
               summary: The disk of b syncs slowly, and writes wait for it
+              runbook: docs/troubleshooting.md#everything-is-slow
       - eval_time: 10m
         alertname: TrivetSnapshotFails
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
               summary: b cannot save Raft snapshots, so its log grows
+              runbook: docs/troubleshooting.md#snapshots-fail
       - eval_time: 10m
         alertname: TrivetAuditFails
         exp_alerts:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
               summary: b cannot write its audit log
+              runbook: docs/troubleshooting.md#the-audit-log-fails
       - eval_time: 10m
         alertname: TrivetAuditIncomplete
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, result: dropped}
             exp_annotations:
               summary: The audit log of b lacks lines
+              runbook: docs/troubleshooting.md#the-audit-log-fails
       - eval_time: 10m
         alertname: TrivetOutOfSpace
         exp_alerts:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
               summary: b has no space for more data, and clients get 507 for writes
+              runbook: docs/troubleshooting.md#space-is-short
       - eval_time: 10m
         alertname: TrivetDiskNearlyFull
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
               summary: b has 1GiB free for its data
+              runbook: docs/troubleshooting.md#space-is-short
       - eval_time: 10m
         alertname: TrivetStoreStopsWrites
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
               summary: RocksDB on b cannot flush or compact as fast as clients write
+              runbook: docs/troubleshooting.md#everything-is-slow
       - eval_time: 1h
         alertname: TrivetCertificateExpires
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, listener: raft}
             exp_annotations:
               summary: The raft certificate of b expires in 1d 0h 0m 0s
+              runbook: docs/troubleshooting.md#a-certificate-ends

@@ -10,7 +10,9 @@ import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.audit.AuditLog;
+import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.NotAdmittedException;
@@ -43,6 +45,7 @@ import java.net.ServerSocket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
@@ -62,6 +65,7 @@ public final class Node implements AutoCloseable {
     private static final Duration DRAIN = Duration.ofSeconds(4);
 
     private static final int MAX_SCRAPES = 4;
+    private static final int MAX_HISTORIES = 32;
 
     private final Scheduler scheduler = SystemScheduler.INSTANCE;
     private final NodeConfig config;
@@ -165,7 +169,9 @@ public final class Node implements AutoCloseable {
         opened(http::sendAway);
         LeaseService leases = new LeaseService(keys, store, workers);
         TokenService tokens = new TokenService(keys, store);
-        http.serve(new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, tokens));
+        http.serve(
+                new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, tokens),
+                startMonitor(metrics, http, raft));
         ServingMonitor serving = opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves
@@ -194,6 +200,15 @@ public final class Node implements AutoCloseable {
                 fatal.halt("the node cannot restart for the takeover: " + e.getMessage(), e);
             }
         }
+    }
+
+    private MonitorHandler startMonitor(Metrics metrics, HttpServer http, RaftService raft) {
+        Monitor monitor = opened(new Monitor(
+                scheduler, InstantSource.system(), config.nodeId(), metrics, http.load()::json, raft.reports()));
+        monitor.start();
+        ExecutorService answers = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
+        opened(answers::shutdown);
+        return new MonitorHandler(monitor, config.nodeId(), answers);
     }
 
     private WatchService startWatches(KeyValueService keys, Store store, Metrics metrics) {

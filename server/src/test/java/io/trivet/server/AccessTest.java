@@ -68,6 +68,8 @@ class AccessTest {
         call("PUT /v1/cluster/members/{key}", "operate", "/v1/cluster/members/nobody", "{\"observer\":true}");
         call("DELETE /v1/cluster/members/{key}", "operate", "/v1/cluster/members/nobody", "");
         call("POST /v1/cluster/leader", "operate", "/v1/cluster/leader", "{'to':'nobody'}");
+        call("GET /v1/cluster/history", "any", "/v1/cluster/history", "");
+        call("GET /v1/cluster/load", "operate", "/v1/cluster/load", "");
         call("GET /v1/cluster/takeover", "operate", "/v1/cluster/takeover", "");
         call("POST /v1/cluster/takeover", "operate", "/v1/cluster/takeover", "{'lost':[]}");
         call("GET /v1/load", "operate", "/v1/load", "");

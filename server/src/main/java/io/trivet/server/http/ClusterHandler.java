@@ -8,6 +8,7 @@ import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
+import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -27,9 +28,11 @@ final class ClusterHandler {
     private static final String OBSERVER = "observer";
 
     private final ClusterService cluster;
+    private final MonitorHandler monitor;
 
-    ClusterHandler(ClusterService cluster) {
+    ClusterHandler(ClusterService cluster, MonitorHandler monitor) {
         this.cluster = cluster;
+        this.monitor = monitor;
     }
 
     /** A node that can answer is alive: when its store or log fails, it ends itself. */
@@ -53,6 +56,7 @@ final class ClusterHandler {
     private ObjectNode body(ClusterStatus status) {
         ObjectNode body = Json.object()
                 .put("cluster_id", cluster.clusterId())
+                .put("node", cluster.nodeId())
                 .put("leader", status.leader())
                 .put("term", status.term())
                 .put("revision", status.revision())
@@ -62,6 +66,7 @@ final class ClusterHandler {
         if (cluster.formation().takeover() != null) {
             body.set("takeover", TakeoverHandler.decided(cluster.formation()));
         }
+        monitor.addAlerts(body.putArray("alerts"), status);
         return body;
     }
 

@@ -13,6 +13,7 @@ import io.trivet.server.http.connection.Http2Upgrade;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.load.RequestLoad;
+import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
@@ -170,10 +171,14 @@ public final class HttpServer {
         dispatcher.starting(reason);
     }
 
+    public RequestLoad load() {
+        return load;
+    }
+
     /** Starts to serve the API. */
-    public void serve(Services services) {
+    public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
-        List<Route> routes = new ArrayList<>(Routes.of(services, authenticator, load, metrics, config));
+        List<Route> routes = new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, config));
         routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), config));
         serve(routes);
     }

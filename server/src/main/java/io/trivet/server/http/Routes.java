@@ -23,6 +23,7 @@ import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.Response;
+import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.http.page.PageHandler;
 import io.trivet.server.service.KeyValueService;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ final class Routes {
             Authenticator authenticator,
             RequestLoad load,
             MetricsHandler metrics,
+            MonitorHandler monitor,
             NodeConfig config) {
         Limits limits = config.limits();
         Rule forMetrics = forMetrics(config);
@@ -113,7 +115,7 @@ final class Routes {
         LockHandler lock = new LockHandler(keys, services.locks(), writes);
         TransactionHandler transaction = new TransactionHandler(keys, writes);
         WatchHandler watch = new WatchHandler(services, config.http().idleTimeout());
-        ClusterHandler node = new ClusterHandler(services.cluster());
+        ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
         LogLevelHandler logLevel = new LogLevelHandler(services.scheduler(), config.nodeId());
@@ -162,6 +164,8 @@ final class Routes {
                 write("PUT", TOKEN, Rule.ADMIN, token::change).body(PERMISSIONS),
                 write("DELETE", TOKEN, Rule.ADMIN, token::delete),
                 read("/v1/cluster", Rule.ANY_TOKEN, node::status),
+                read("/v1/cluster/history", Rule.ANY_TOKEN, monitor::history).query("after"),
+                read("/v1/cluster/load", Rule.OPERATE_ALONE, monitor::load),
                 write("POST", MEMBERS, Rule.OPERATE, node::addMember),
                 write("PUT", MEMBER, Rule.OPERATE, node::changeMember),
                 write("DELETE", MEMBER, Rule.OPERATE, node::removeMember),

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -12,6 +13,8 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.distribution.CountAtBucket;
+import io.micrometer.core.instrument.distribution.HistogramSnapshot;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -19,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -178,6 +183,65 @@ public final class Metrics implements AutoCloseable {
                 .description(description)
                 .tags(labels)
                 .register(registry);
+    }
+
+    /**
+     * Reads the meters that a selector chooses, and adds them up. It may block as a scrape does.
+     *
+     * @return one number for gauges and counters. For histograms of {@link #timer} the count up to each bucket's limit, and then the
+     *     whole count. Nothing if there is no such meter
+     */
+    public double[] read(Selector selector) {
+        double[] sum = {};
+        for (Meter meter : registry.find(selector.name()).meters()) {
+            if (selector.matches(
+                    label -> Objects.requireNonNullElse(meter.getId().getTag(label), ""))) {
+                double[] values = values(meter);
+                sum = Arrays.copyOf(sum, values.length);
+                for (int i = 0; i < values.length; i++) {
+                    sum[i] += values[i];
+                }
+            }
+        }
+        return sum;
+    }
+
+    private static double[] values(Meter meter) {
+        if (!(meter instanceof Timer timer)) {
+            return new double[] {meter.measure().iterator().next().getValue()};
+        }
+        HistogramSnapshot snapshot = timer.takeSnapshot();
+        CountAtBucket[] buckets = snapshot.histogramCounts();
+        double[] counts = new double[buckets.length + 1];
+        Arrays.setAll(counts, i -> buckets[Math.min(i, buckets.length - 1)].count());
+        // A bucket may have an event that the count lacks yet, which would look like a very slow one in the next
+        // interval.
+        counts[buckets.length] = Math.max(counts[buckets.length], (double) snapshot.count());
+        return counts;
+    }
+
+    /**
+     * Estimates a quantile in seconds as Prometheus does, as if durations were spread evenly within a bucket.
+     *
+     * @param counts of a histogram, as {@link #read} gives them
+     * @return NaN if it has no events
+     */
+    public static double quantile(double share, double[] counts) {
+        if (counts.length != BUCKETS.length + 1 || counts[BUCKETS.length] == 0) {
+            return Double.NaN;
+        }
+        double rank = share * counts[BUCKETS.length];
+        double lower = 0;
+        double below = 0;
+        for (int i = 0; i < BUCKETS.length; i++) {
+            double upper = BUCKETS[i].toNanos() / 1e9;
+            if (counts[i] >= rank) {
+                return lower + (upper - lower) * (rank - below) / (counts[i] - below);
+            }
+            lower = upper;
+            below = counts[i];
+        }
+        return lower;
     }
 
     /** All metrics in the text format of Prometheus, version 0.0.4. Takes some milliseconds. */

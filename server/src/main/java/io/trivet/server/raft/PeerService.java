@@ -57,6 +57,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             RaftContext context,
             ClusterAdmin admin,
             Takeovers takeovers,
+            PeerReports reports,
             NodeIdentity identity) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
@@ -152,6 +153,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                 parts.admin().observeFromHere(text(body), false, deadline).thenApply(PeerService::ok);
             case DEMOTE_MEMBER ->
                 parts.admin().observeFromHere(text(body), true, deadline).thenApply(PeerService::ok);
+            case METRICS -> parts.reports().answer();
             case PRESENCE, REPORT_LOG, TAKE_OVER -> parts.takeovers().answer(request.kind(), body);
         };
     }

@@ -69,14 +69,21 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
     private final ReplicatedLog log;
     private final ClusterAdmin cluster;
     private final RaftContext context;
+    private final MemberReports reports;
 
     private RaftService(
-            Resources resources, WriteQueue writes, ReplicatedLog log, ClusterAdmin cluster, RaftContext context) {
+            Resources resources,
+            WriteQueue writes,
+            ReplicatedLog log,
+            ClusterAdmin cluster,
+            RaftContext context,
+            MemberReports reports) {
         this.resources = resources;
         this.writes = writes;
         this.log = log;
         this.cluster = cluster;
         this.context = context;
+        this.reports = reports;
     }
 
     /**
@@ -240,7 +247,10 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
             elections = begun;
             network.takePartInRaft(rpcThreads, begun, members.formation().firstTerm());
-            peers.ready(groupId, new PeerService.Parts(writes, reads, context, admin, succession, folder.identity()));
+            PeerReports reports = new PeerReports(context);
+            peers.ready(
+                    groupId,
+                    new PeerService.Parts(writes, reads, context, admin, succession, reports, folder.identity()));
             begun.started();
             memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
             reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
@@ -267,7 +277,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.repeat(DiskMonitor.INTERVAL, disk::check);
             storage.space().start();
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
-            return new RaftService(this, writes, log, admin, context);
+            return new RaftService(this, writes, log, admin, context, reports);
         }
 
         void close() {
@@ -297,6 +307,10 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
     /** The members and their leader. */
     public ClusterAdmin cluster() {
         return cluster;
+    }
+
+    public MemberReports reports() {
+        return reports;
     }
 
     /** What makes the members that are left a cluster of their own. */

@@ -5,6 +5,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.load.RequestLoad;
+import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.KeyValueService;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class ServedCalls {
                 null,
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),
+                new MonitorHandler(null, config.nodeId(), Runnable::run),
                 config);
     }
 }

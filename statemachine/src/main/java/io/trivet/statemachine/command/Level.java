@@ -14,7 +14,8 @@ package io.trivet.statemachine.command;
  *       without any write is at revision 1, transactions can say all that etcd's can, and members can be observers
  *   <li>the fourth release: leases and locks have their whole time again when a leader begins, the changes of a transaction
  *       have the order of its operations, and there are users and roles
- *   <li>the fifth release: {@link Command.TakeOver}, which raises a store of any level to this one
+ *   <li>the fifth release: {@link Command.TakeOver}, which raises a store of any level to this one; members ask each other
+ *       for their metrics
  * </ol>
  */
 public final class Level {

@@ -28,6 +28,7 @@ public final class PageHandler {
             INDEX,
             "style.css",
             "icon.svg",
+            "troubleshooting.md",
             "api.js",
             "bytes.js",
             "changes.js",
@@ -54,6 +55,7 @@ public final class PageHandler {
             "html", "text/html; charset=utf-8",
             "css", "text/css; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
+            "md", "text/markdown; charset=utf-8",
             "svg", "image/svg+xml");
 
     /**

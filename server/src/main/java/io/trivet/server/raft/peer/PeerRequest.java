@@ -43,7 +43,9 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         /** Report how far your log goes. */
         REPORT_LOG,
         /** Go on in the formation in the body, unless you have followed another one; return your presence. */
-        TAKE_OVER;
+        TAKE_OVER,
+        /** Return your metrics and your load, for the sender's monitor; only for members of level 7. */
+        METRICS;
 
         /** Whether nodes send this also when they are not part of the same formation. */
         public boolean isBeforeAdmission() {

@@ -1,0 +1,51 @@
+package io.trivet.server.monitor;
+
+import io.trivet.server.monitor.Quantity.Sample;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A rule of {@code conf/alerts.yaml}.
+ *
+ * @param condition gives a sample for each alert
+ * @param patience how long the condition must hold before the alert fires
+ * @param title the heading of the section in {@code docs/troubleshooting.md} that says what to do
+ * @param summary a template of Prometheus, in which only what {@link #describe} knows may stand
+ */
+record AlertRule(
+        String name, Alert.Severity severity, Quantity condition, Duration patience, String title, String summary) {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ (.+?) }}");
+
+    /** The anchor of the section, as GitHub makes it. */
+    String section() {
+        return title.toLowerCase(Locale.ROOT).replace(' ', '-');
+    }
+
+    /** The summary for one sample. */
+    String describe(Sample sample) {
+        return PLACEHOLDER.matcher(summary).replaceAll(found -> Matcher.quoteReplacement(fill(found.group(1), sample)));
+    }
+
+    private static String fill(String placeholder, Sample sample) {
+        return switch (placeholder) {
+            case "$labels.instance", "$labels.member" -> label(sample, Quantity.MEMBER);
+            case "$labels.listener" -> label(sample, "listener");
+            case "$value | humanize1024" -> String.format(Locale.ROOT, "%.0f Mi", sample.value() / (1 << 20));
+            case "$value | humanizeDuration" -> time(Duration.ofSeconds((long) Math.max(0, sample.value())));
+            default -> throw new IllegalArgumentException("unknown placeholder " + placeholder);
+        };
+    }
+
+    private static String label(Sample sample, String name) {
+        return Objects.requireNonNull(sample.labels().get(name), name);
+    }
+
+    private static String time(Duration left) {
+        return left.toHours() >= 48
+                ? left.toDays() + " days"
+                : left.toMinutes() >= 120 ? left.toHours() + " hours" : left.toMinutes() + " min";
+    }
+}

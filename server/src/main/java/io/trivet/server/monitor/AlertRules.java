@@ -1,0 +1,178 @@
+package io.trivet.server.monitor;
+
+import static io.trivet.server.monitor.Alert.Severity.CRITICAL;
+import static io.trivet.server.monitor.Alert.Severity.WARNING;
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+import io.trivet.server.metrics.Selector;
+import io.trivet.server.monitor.Measure.Kind;
+import java.time.Duration;
+import java.util.List;
+
+/** All alerts. Nodes evaluate this table, and {@code AlertsFileTest} writes {@code conf/alerts.yaml} from it. */
+final class AlertRules {
+    private static final String SPACE = "Space is short";
+    private static final String SLOW = "Everything is slow";
+    private static final String AUDIT = "The audit log fails";
+
+    static final List<AlertRule> ALL = List.of(
+            new AlertRule(
+                    "TrivetHasNoLeader",
+                    CRITICAL,
+                    Quantities.LEADERS.isNot(1),
+                    ofSeconds(10),
+                    "There is no leader",
+                    "The cluster has no leader, or a node that is cut off does not know yet that it no longer leads"),
+            new AlertRule(
+                    "TrivetNodeKnowsNoLeader",
+                    CRITICAL,
+                    Quantities.LEADER_KNOWN.is(0),
+                    ofSeconds(10),
+                    "A node knows no leader",
+                    "{{ $labels.instance }} cannot reach the leader, or the majority is down"),
+            new AlertRule(
+                    "TrivetNodeDown",
+                    CRITICAL,
+                    Quantities.UP.is(0),
+                    ofMinutes(1),
+                    "A node is unreachable",
+                    "{{ $labels.instance }} does not answer"),
+            new AlertRule(
+                    "TrivetLeaderChanges",
+                    WARNING,
+                    Quantities.leaderChanges(ofMinutes(15)).above(3),
+                    ZERO,
+                    "The leader changes again and again",
+                    "The cluster has elected more than three leaders within 15 minutes"),
+            new AlertRule(
+                    "TrivetMemberLags",
+                    WARNING,
+                    Quantities.LAG.above(100_000),
+                    ofMinutes(5),
+                    "A node lags",
+                    "{{ $labels.member }} does not keep up with the leader"),
+            new AlertRule(
+                    "TrivetMemberBehind",
+                    WARNING,
+                    Quantities.BEHIND.aboveOrUnknown(10),
+                    ofMinutes(2),
+                    "A member is behind",
+                    "{{ $labels.member }} may lack more than 10 seconds of writes"),
+            new AlertRule(
+                    "TrivetClientsRefused",
+                    WARNING,
+                    answers("503").above(0),
+                    ofMinutes(2),
+                    "Clients get 503",
+                    "{{ $labels.instance }} refuses requests because it cannot serve them"),
+            new AlertRule(
+                    "TrivetClientsThrottled",
+                    WARNING,
+                    answers("429").above(0),
+                    ofMinutes(2),
+                    "Clients get 429",
+                    "{{ $labels.instance }} refuses requests of a client that asks too much"),
+            new AlertRule(
+                    "TrivetClientsDenied",
+                    WARNING,
+                    answers("401|403").above(0.1),
+                    ofMinutes(2),
+                    "Clients get 401 or 403",
+                    "{{ $labels.instance }} refuses requests whose token is missing, invalid or does not allow them"),
+            new AlertRule(
+                    "TrivetWritesUnknown",
+                    WARNING,
+                    over(ofMinutes(5), Kind.RATE, Selector.of("trivet.writes.unknown"))
+                            .above(0),
+                    ZERO,
+                    "Clients get 504",
+                    "Clients of {{ $labels.instance }} get 504 for writes"),
+            new AlertRule(
+                    "TrivetDiskSlow",
+                    WARNING,
+                    over(ofMinutes(5), Kind.PERCENTILE, Selectors.SYNCS).above(0.1),
+                    ZERO,
+                    SLOW,
+                    "The disk of {{ $labels.instance }} syncs slowly, and writes wait for it"),
+            new AlertRule(
+                    "TrivetSnapshotFails",
+                    WARNING,
+                    over(ofHours(1), Kind.INCREASE, Selector.of("trivet.snapshot.failures"))
+                            .above(0),
+                    ZERO,
+                    "Snapshots fail",
+                    "{{ $labels.instance }} cannot save Raft snapshots, so its log grows"),
+            // A new cluster has the rule's patience to make its first backup.
+            new AlertRule(
+                    "TrivetBackupMissing",
+                    WARNING,
+                    Quantities.BACKUP_AGE.above(ofMinutes(75).toSeconds()),
+                    ofMinutes(75),
+                    "There is no new backup",
+                    "No node knows of a backup from the last hour, although one is due every hour"),
+            new AlertRule(
+                    "TrivetAuditFails",
+                    CRITICAL,
+                    gauge("trivet.audit.failing").is(1),
+                    ofMinutes(1),
+                    AUDIT,
+                    "{{ $labels.instance }} cannot write its audit log"),
+            new AlertRule(
+                    "TrivetAuditIncomplete",
+                    WARNING,
+                    over(
+                                    ofHours(1),
+                                    Kind.INCREASE,
+                                    Selector.of("trivet.audit.lines").where("result", "dropped"))
+                            .above(0),
+                    ZERO,
+                    AUDIT,
+                    "The audit log of {{ $labels.instance }} lacks lines"),
+            new AlertRule(
+                    "TrivetOutOfSpace",
+                    CRITICAL,
+                    Quantities.SPACE_SHORT.is(1),
+                    ZERO,
+                    SPACE,
+                    "{{ $labels.instance }} has no space for more data, and clients get 507 for writes"),
+            new AlertRule(
+                    "TrivetDiskNearlyFull",
+                    WARNING,
+                    gauge("trivet.disk.free.bytes").below(2_000_000_000),
+                    ZERO,
+                    SPACE,
+                    "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its data"),
+            new AlertRule(
+                    "TrivetStoreStopsWrites",
+                    WARNING,
+                    gauge("trivet.store.writes.stopped").is(1),
+                    ofMinutes(1),
+                    SLOW,
+                    "RocksDB on {{ $labels.instance }} cannot flush or compact as fast as clients write"),
+            new AlertRule(
+                    "TrivetCertificateExpires",
+                    WARNING,
+                    Quantities.CERTIFICATE_LIFE.below(ofDays(10).toSeconds()),
+                    ofHours(1),
+                    "A certificate ends",
+                    "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"));
+
+    private AlertRules() {}
+
+    private static Quantity gauge(String name) {
+        return Quantity.of(Measure.gauge(name));
+    }
+
+    private static Quantity over(Duration window, Kind kind, Selector selector) {
+        return Quantity.of(new Measure(kind, selector, window));
+    }
+
+    /** Answers a second with these statuses. */
+    private static Quantity answers(String statuses) {
+        return over(ofMinutes(1), Kind.FREQUENCY, Selectors.OF_CLIENTS.where("status", statuses));
+    }
+}

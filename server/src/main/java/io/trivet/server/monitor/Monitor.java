@@ -1,0 +1,163 @@
+package io.trivet.server.monitor;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.monitor.History.LeaderChange;
+import io.trivet.server.monitor.History.Point;
+import io.trivet.server.raft.MemberReports;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Asks all members for their metrics every {@link #INTERVAL}, as Prometheus would. So each node has the last hour and the alerts
+ * of the whole cluster, also of a member that is down now, and a request for them costs the other members nothing. All of it is
+ * in memory only. Thread-safe; meters are read on a thread of its own, and no method blocks for long.
+ */
+public final class Monitor implements AutoCloseable {
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private static final List<Measure> MEASURES = Stream.concat(
+                    AlertRules.ALL.stream().flatMap(rule -> rule.condition().measures().stream()),
+                    Stream.of(Figure.values()).flatMap(figure -> figure.measures().stream()))
+            .toList();
+
+    private final Scheduler scheduler;
+    private final InstantSource clock;
+    private final String self;
+    private final Metrics metrics;
+    private final Supplier<ObjectNode> load;
+    private final MemberReports cluster;
+    private final TimerThread thread;
+    private final long started;
+    private final Alerts alerts = new Alerts();
+    private final History history = new History();
+    private Map<String, MemberMetrics> members = Map.of();
+
+    /** @param members the ids of those that the cluster has now */
+    public record Past(Instant now, List<String> members, List<Point> points, List<LeaderChange> leaders) {}
+
+    /** @param load a member's answer to {@code GET /v1/load}, which must not be changed */
+    public record Load(Instant time, ObjectNode load) {}
+
+    /**
+     * @param self the id of this node
+     * @param load gives this node's answer to {@code GET /v1/load}
+     */
+    public Monitor(
+            Scheduler scheduler,
+            InstantSource clock,
+            String self,
+            Metrics metrics,
+            Supplier<ObjectNode> load,
+            MemberReports cluster) {
+        this.scheduler = scheduler;
+        this.clock = clock;
+        this.self = self;
+        this.metrics = metrics;
+        this.load = load;
+        this.cluster = cluster;
+        this.thread = scheduler.timer("trivet-monitor");
+        this.started = scheduler.nanoTime();
+    }
+
+    public void start() {
+        cluster.answerWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread));
+        thread.every(INTERVAL, () -> cluster.status().thenAcceptAsync(this::collect, thread));
+    }
+
+    private Report report() {
+        Map<String, double[]> values = new HashMap<>();
+        MEASURES.forEach(measure ->
+                values.computeIfAbsent(measure.selector().toString(), absent -> metrics.read(measure.selector())));
+        return new Report(Duration.ofNanos(scheduler.nanoTime() - started).toMillis(), values, load.get());
+    }
+
+    /** A member that gives no report has a gap in its figures. */
+    private void collect(ClusterStatus status) {
+        Map<String, Report> reports = new ConcurrentHashMap<>(Map.of(self, report()));
+        CompletableFuture.allOf(status.members().stream()
+                        .filter(view ->
+                                Observation.reports(view) && !view.member().id().equals(self))
+                        .map(view -> cluster.ask(view.member())
+                                .thenAcceptAsync(
+                                        bytes -> reports.put(view.member().id(), Report.decode(bytes)), thread))
+                        .toArray(CompletableFuture<?>[]::new))
+                .whenComplete((done, failure) -> thread.execute(() -> record(status, reports)));
+    }
+
+    private synchronized void record(ClusterStatus status, Map<String, Report> reports) {
+        Observation now = observe(status);
+        members.forEach((id, member) -> {
+            Report report = reports.get(id);
+            if (report != null) {
+                member.add(report, now.nanoTime());
+            }
+        });
+        history.addPoint(now);
+        alerts.evaluate(now, history);
+    }
+
+    /** What is wrong, by a status that was asked for just now and by the last reports. The worst comes first. */
+    public synchronized List<Alert> alerts(ClusterStatus status) {
+        return alerts.evaluate(observe(status), history);
+    }
+
+    private Observation observe(ClusterStatus status) {
+        Map<String, MemberMetrics> current = new LinkedHashMap<>();
+        for (MemberView view : status.members()) {
+            MemberMetrics known = members.get(view.member().id());
+            current.put(view.member().id(), known == null ? new MemberMetrics(MEASURES) : known);
+        }
+        members = current;
+        Observation now = new Observation(now(), scheduler.nanoTime(), status, members);
+        history.noteLeader(now);
+        return now;
+    }
+
+    private Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** The last hour, as far as it is after a time. */
+    public synchronized Past past(Instant after) {
+        Instant now = now();
+        Instant oldest = now.minus(History.LENGTH);
+        Instant from = after.isAfter(oldest) ? after : oldest;
+        return new Past(now, List.copyOf(members.keySet()), history.pointsAfter(from), history.leadersAfter(from));
+    }
+
+    /** The load of this node now, and then what each other member has reported last. */
+    public synchronized List<Load> loads() {
+        Instant now = now();
+        List<Load> loads = new ArrayList<>(List.of(new Load(now, load.get())));
+        members.forEach((id, member) -> {
+            Report last = member.last();
+            if (last != null && !id.equals(self)) {
+                long age =
+                        Duration.ofNanos(scheduler.nanoTime() - member.time()).toMillis();
+                loads.add(new Load(now.minusMillis(age), last.load()));
+            }
+        });
+        return loads;
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

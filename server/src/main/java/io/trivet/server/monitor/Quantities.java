@@ -1,0 +1,99 @@
+package io.trivet.server.monitor;
+
+import io.trivet.server.metrics.Selector;
+import io.trivet.server.monitor.Measure.Kind;
+import io.trivet.server.monitor.Quantity.Sample;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The quantities that are no plain {@link Measure}. Most come from the members' status, which is newer than their reports, and
+ * which members of all releases give.
+ */
+final class Quantities {
+    static final Quantity LEADERS =
+            Quantity.ofCluster("sum(trivet_raft_leading)", (now, history) -> (double) now.status().members().stream()
+                    .filter(member -> member.status().role() == Role.LEADER)
+                    .count());
+
+    static final Quantity LEADER_KNOWN = Quantity.ofMembers(
+            "trivet_raft_leader_known",
+            Observation::answers,
+            (now, member) -> member.status().leader() == null ? 0 : 1);
+
+    static final Quantity UP = Quantity.ofMembers(
+            "up{job=\"trivet\"}", member -> true, (now, member) -> Observation.answers(member) ? 1 : 0);
+
+    static final Quantity LAG = Quantity.ofMembers(
+            "max by (member) (trivet_raft_lag)", Observation::answers, (now, member) -> (double) member.lag());
+
+    /** A member of an earlier release tells no figure, which is no reason for an alert. */
+    static final Quantity BEHIND = Quantity.ofMembers(
+            "trivet_raft_behind_seconds",
+            member -> true,
+            (now, member) ->
+                    isOfEarlierRelease(member) && now.status().behind(member) == null ? 0 : now.behindSeconds(member));
+
+    static final Quantity SPACE_SHORT = Quantity.ofMembers(
+            "trivet_space_short",
+            Observation::answers,
+            (now, member) -> member.status().shortage().isEmpty() ? 0 : 1);
+
+    private static final Measure LAST_BACKUP = Measure.gauge("trivet.backup.last.timestamp.seconds");
+
+    /** A node tells 0 until it has given its first backup. */
+    static final Quantity BACKUP_AGE = Quantity.ofCluster(
+                    "time() - max(max_over_time(" + LAST_BACKUP.promql() + "[1d]))", (now, history) -> backupAge(now))
+            .needing(LAST_BACKUP);
+
+    private static final String CERTIFICATE = "trivet.tls.certificate.expiry.timestamp.seconds";
+    private static final List<String> LISTENERS = List.of("http", "raft");
+
+    static final Quantity CERTIFICATE_LIFE = new Quantity(
+            Selector.of(CERTIFICATE).promql("") + " - time()",
+            LISTENERS.stream().map(Quantities::certificateExpiry).toList(),
+            (now, history) -> now.status().members().stream().flatMap(member -> certificateLives(now, member)));
+
+    private Quantities() {}
+
+    /** A term has one leader at most. */
+    static Quantity leaderChanges(Duration window) {
+        return Quantity.ofCluster(
+                "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(Monitor.INTERVAL)
+                        + "])",
+                (now, history) -> history.leadersAfter(now.time().minus(window)).size());
+    }
+
+    private static boolean isOfEarlierRelease(MemberView member) {
+        return Observation.answers(member) && !Observation.reports(member);
+    }
+
+    /** NaN while a member of an earlier release may give the backups. */
+    private static double backupAge(Observation now) {
+        if (now.status().members().stream().anyMatch(Quantities::isOfEarlierRelease)) {
+            return Double.NaN;
+        }
+        return now.time().getEpochSecond()
+                - now.metrics().values().stream()
+                        .mapToDouble(member -> member.highest(LAST_BACKUP.selector()))
+                        .filter(Double::isFinite)
+                        .max()
+                        .orElse(Double.NaN);
+    }
+
+    private static Measure certificateExpiry(String listener) {
+        return new Measure(Kind.GAUGE, Selector.of(CERTIFICATE).where("listener", listener), Duration.ZERO);
+    }
+
+    private static Stream<Sample> certificateLives(Observation now, MemberView member) {
+        return LISTENERS.stream()
+                .map(listener -> new Sample(
+                        Map.of(Quantity.MEMBER, member.member().id(), "listener", listener),
+                        certificateExpiry(listener).of(now.metrics(member), now.nanoTime())
+                                - now.time().getEpochSecond()));
+    }
+}

@@ -1,0 +1,88 @@
+package io.trivet.server.monitor;
+
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.DoublePredicate;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleBiFunction;
+import java.util.stream.Stream;
+
+/**
+ * An expression of PromQL, and how a node finds its result itself. A comparison keeps the samples for which it holds, as in
+ * PromQL.
+ *
+ * @param measures what it needs of the members' metrics
+ */
+record Quantity(String promql, List<Measure> measures, BiFunction<Observation, History, Stream<Sample>> samples) {
+    static final String MEMBER = "member";
+
+    /** @param labels {@link #MEMBER} has the id of the node, unless the sample is about the whole cluster */
+    record Sample(Map<String, String> labels, double value) {}
+
+    /** One sample for each member. */
+    static Quantity of(Measure measure) {
+        Quantity each = ofMembers(
+                measure.promql(), member -> true, (now, member) -> measure.of(now.metrics(member), now.nanoTime()));
+        return each.needing(measure);
+    }
+
+    /** One sample for each of some members. */
+    static Quantity ofMembers(
+            String promql, Predicate<MemberView> which, ToDoubleBiFunction<Observation, MemberView> value) {
+        return new Quantity(
+                promql,
+                List.of(),
+                (now, history) -> now.status().members().stream()
+                        .filter(which)
+                        .map(member ->
+                                new Sample(Map.of(MEMBER, member.member().id()), value.applyAsDouble(now, member))));
+    }
+
+    /** One sample for the whole cluster. */
+    static Quantity ofCluster(String promql, ToDoubleBiFunction<Observation, History> value) {
+        return new Quantity(
+                promql,
+                List.of(),
+                (now, history) -> Stream.of(new Sample(Map.of(), value.applyAsDouble(now, history))));
+    }
+
+    Quantity needing(Measure... needed) {
+        return new Quantity(promql, List.of(needed), samples);
+    }
+
+    Quantity above(long limit) {
+        return keep(promql + " > " + limit, value -> value > limit);
+    }
+
+    Quantity above(double limit) {
+        return keep(promql + " > " + limit, value -> value > limit);
+    }
+
+    Quantity below(long limit) {
+        return keep(promql + " < " + limit, value -> value < limit);
+    }
+
+    Quantity is(long wanted) {
+        return keep(promql + " == " + wanted, value -> value == wanted);
+    }
+
+    Quantity isNot(long wanted) {
+        return keep(promql + " != " + wanted, value -> value != wanted);
+    }
+
+    /** Keeps NaN too, which {@code unless} does in PromQL. */
+    Quantity aboveOrUnknown(long limit) {
+        return keep(
+                "count by (member) (" + promql + " unless " + promql + " <= " + limit + ")",
+                value -> value > limit || Double.isNaN(value));
+    }
+
+    private Quantity keep(String comparison, DoublePredicate holds) {
+        return new Quantity(
+                comparison,
+                measures,
+                (now, history) -> samples.apply(now, history).filter(sample -> holds.test(sample.value())));
+    }
+}

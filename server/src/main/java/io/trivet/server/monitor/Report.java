@@ -1,0 +1,37 @@
+package io.trivet.server.monitor;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+
+/**
+ * What a member tells the monitors of all members. It travels as JSON, so a later release may add to it.
+ *
+ * @param uptimeMillis for how long its counters have counted
+ * @param metrics what {@link io.trivet.server.metrics.Metrics#read} gives, by the text of the selector
+ * @param load its answer to {@code GET /v1/load}
+ */
+record Report(long uptimeMillis, Map<String, double[]> metrics, ObjectNode load) {
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    byte[] encode() {
+        try {
+            return JSON.writeValueAsBytes(this);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static Report decode(byte[] bytes) {
+        try {
+            return JSON.readValue(bytes, Report.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

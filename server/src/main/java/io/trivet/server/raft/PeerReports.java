@@ -1,0 +1,53 @@
+package io.trivet.server.raft;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.PeerResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Carries reports over the connections between members. */
+final class PeerReports implements MemberReports {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final byte[] NOTHING = {};
+
+    private final RaftContext context;
+    private volatile Supplier<CompletableFuture<byte[]>> own =
+            () -> CompletableFuture.failedFuture(FailureException.unavailable(Cause.STARTING, "the node is starting"));
+
+    PeerReports(RaftContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public CompletableFuture<ClusterStatus> status() {
+        return context.ask();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(Member member) {
+        return context.transport()
+                .ask(member.raft(), PeerRequest.Kind.METRICS, NOTHING, Deadline.after(TIMEOUT, context.scheduler()))
+                .thenApply(response -> {
+                    if (response.result() != PeerResponse.Result.OK) {
+                        throw FailureException.unknown(response.message());
+                    }
+                    return response.body();
+                });
+    }
+
+    @Override
+    public void answerWith(Supplier<CompletableFuture<byte[]>> report) {
+        own = report;
+    }
+
+    CompletableFuture<PeerResponse> answer() {
+        return own.get().thenApply(PeerResponse::ok);
+    }
+}
