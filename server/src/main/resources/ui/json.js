@@ -2,8 +2,9 @@
 
 const PARTS = /"(?:[^"\\]+|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g
 const INDENT = '  '
+const MOST_DEPTH = 50 // or the indentation fills the memory
 
-/** The same JSON, a line for each entry; null when it is no JSON. */
+/** The same JSON, a line for each entry; null when it is no JSON, or too deep. */
 export function formatJson(text) {
   try {
     JSON.parse(text)
@@ -23,6 +24,7 @@ export function formatJson(text) {
     }
     out.push(part === ':' ? ': ' : part)
     if (part === '{' || part === '[') depth++
+    if (depth > MOST_DEPTH) return null
     before = part
   }
   return out.join('')
