@@ -1,11 +1,11 @@
 // Writes a record: a new one, or over the one that the user has seen. Never over somebody else's change.
 
-import { fromText, toText } from './bytes.js'
-import { button, element, nameOf, number, size } from './dom.js'
+import { fromBytes, fromText, toText, utf8 } from './bytes.js'
+import { difference } from './difference.js'
+import { button, element, nameOf, number } from './dom.js'
 import { failure } from './notice.js'
 import { put } from './records.js'
 import { field, valueField } from './value-field.js'
-import { text } from './value.js'
 
 const drafts = new Map() // what was typed and not saved, by key, should the user look at something else meanwhile
 
@@ -14,16 +14,15 @@ addEventListener('beforeunload', event => drafts.size && event.preventDefault())
 /**
  * @param key undefined for one that the user names
  * @param current the record that is there; null for none
- * @param content the record to begin with; null for nothing
  * @param done called with the key once it is written
  */
-export function editor({ key, folder, current, content, done, cancel }) {
+export function editor({ key, folder, current, done, cancel }) {
   let seen = current
-  const value = valueField(content, content === current ? drafts.get(key) : undefined, typed => drafts.set(key, typed))
+  const value = valueField(current, drafts.get(key), typed => drafts.set(key, typed))
   const name = element('input', { id: 'name', required: true, spellcheck: 'false', autocomplete: 'off', oninput: forget })
   name.value = toText(folder) ?? ''
   const type = element('input', { id: 'type', spellcheck: 'false', autocomplete: 'off' })
-  type.value = content?.type ?? 'text/plain; charset=utf-8'
+  type.value = current?.type ?? 'text/plain; charset=utf-8'
   const ttl = element('input', { id: 'ttl', placeholder: 'never, or 30s, 10m, 24h', pattern: '[0-9]+(ms|s|m|h)', autocomplete: 'off' })
   const save = element('button', { class: 'primary' }, 'Save')
   const trouble = element('div')
@@ -35,12 +34,13 @@ export function editor({ key, folder, current, content, done, cancel }) {
     try {
       const written = key ?? fromText(name.value)
       const time = seen?.ttl || seen?.lease ? 'keep' : ttl.value
-      const { conflict } = await put(written, seen?.revision ?? 0, await value.read(), type.value, time)
+      const mine = await value.read()
+      const { conflict } = await put(written, seen?.revision ?? 0, mine, type.value, time)
       if (conflict === undefined) {
         drafts.delete(key)
         done(written)
       } else {
-        showConflict(conflict)
+        showConflict(conflict, typeof mine === 'string' ? utf8(mine) : mine)
       }
     } catch (problem) {
       trouble.replaceChildren(failure(problem))
@@ -50,14 +50,15 @@ export function editor({ key, folder, current, content, done, cancel }) {
   }
 
   /** Shows both versions. What the user has seen now may be replaced. */
-  function showConflict(theirs) {
+  function showConflict(theirs, bytes) {
+    const mine = { key: key ?? '', text: toText(fromBytes(bytes)), bytes: () => bytes, type: type.value }
     seen = theirs
     save.textContent = theirs ? 'Replace it with mine' : 'Create it again'
     trouble.replaceChildren(element('div', { class: 'notice failure', role: 'alert' },
       element('strong', null, key === undefined ? 'There is such a key already' : 'Somebody else has changed this meanwhile'),
-      element('p', null, 'Nothing was saved. Yours is below. ', theirs ? `At revision ${number(theirs.revision)} it is now:` : 'It was deleted.'),
-      theirs && (theirs.text === null ? element('p', null, size(theirs.bytes().length), ' that are no text') : text(theirs.text)),
-      button(theirs ? 'Keep this one' : 'Leave it deleted', stop)))
+      element('p', null, 'Nothing was saved. Yours is below.', !theirs && ' It was deleted.'),
+      button(theirs ? 'Keep theirs' : 'Leave it deleted', stop)),
+    theirs ? difference([theirs, mine], [`Theirs, revision ${number(theirs.revision)}`, 'Yours']) : '')
   }
 
   /** Another key is another record. */

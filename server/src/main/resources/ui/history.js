@@ -2,7 +2,7 @@
 
 import { request } from './api.js'
 import { encode } from './bytes.js'
-import { element, number, time } from './dom.js'
+import { button, element, number, time } from './dom.js'
 import { failure, loading } from './notice.js'
 import { linkToKey } from './route.js'
 import { lines } from './watch.js'
@@ -11,10 +11,11 @@ const MOST = 100
 const WORDS = { put: 'written', delete: 'deleted', expire: 'ended by itself' }
 
 /** A section that reads the history once it is opened. */
-export function historyOf(key) {
+export function historyOf(key, compared) {
   const content = element('div')
   const details = element('details', {
     class: 'history',
+    open: Boolean(compared),
     ontoggle: async () => {
       if (!details.open) return
       content.replaceChildren(loading())
@@ -24,11 +25,26 @@ export function historyOf(key) {
 
   const show = all => all.length === 0
     ? element('p', { class: 'hint' }, 'Nothing has changed lately. Changes can be seen here for some minutes, and as long as they are among the newest 100,000.')
-    : element('ol', { reversed: true }, all.map(({ type, revision, modified }) => element('li', null,
-      type === 'put'
-        ? element('a', { href: linkToKey(key, { at: revision }) }, `Revision ${number(revision)}`)
-        : `Revision ${number(revision)}`,
-      ` ${WORDS[type]} `, time(modified))))
+    : list(all)
+
+  function list(all) {
+    const oldest = all.at(-1) // the value before it is readable too
+    if (oldest.version !== 1) all.push({ revision: oldest.revision - 1, type: 'put' })
+    const name = revision => `Revision ${number(revision)}`
+    const to = (label, parameters) => element('a', { href: linkToKey(key, parameters) }, label)
+    const choice = (label, chosen, more) => element('select', { 'aria-label': label }, more,
+      all.map(({ revision }) => new Option(name(revision), revision, false, revision === Number(chosen))))
+    const older = choice('From', compared?.from)
+    const newer = choice('To', compared?.to, new Option('Now', ''))
+    return element('div', null,
+      element('div', { class: 'buttons' }, older, '→', newer,
+        button('Compare', () => location.assign(linkToKey(key, { from: older.value, to: newer.value || null })))),
+      element('ol', { reversed: true }, all.map(({ type, revision, modified, version }, i) => element('li', null,
+        element('span', null, type === 'put' ? to(name(revision), { at: revision }) : name(revision),
+          ` ${revision < oldest.revision ? 'as it was before' : WORDS[type]} `, time(modified)),
+        (version > 1 || type !== 'put') && to('What changed', { from: revision - 1, to: revision }),
+        type === 'put' && i > 0 && to('Compare with now', { from: revision })))))
+  }
   return details
 }
 

@@ -1,6 +1,7 @@
 // One record: what it is, what it was, and the buttons to change it.
 
 import { fromText } from './bytes.js'
+import { comparison } from './compare.js'
 import { button, duration, element, nameOf, number, size, time, update } from './dom.js'
 import { editor } from './editor.js'
 import { historyOf } from './history.js'
@@ -19,18 +20,20 @@ export function recordPane() {
   let revision = 0 // of the store, as it was read
   let failed // the problem in place of the record
   let edited // the editor, while there is one
+  let compared // `from` and `to`
   let address
   let asked = 0
 
   async function load() {
     const mine = ++asked
     try {
-      const next = await read(key, past)
+      const [next, then] = await Promise.all([read(key, compared ? compared.to : past), compared && read(key, compared.from)])
       if (mine !== asked || edited) return
       const isSame = record !== undefined && next?.revision === record?.revision
       record = next
       failed = undefined
-      if (isSame) showFacts()
+      if (compared) pane.lastChild.replaceWith(comparison(compared, then, next))
+      else if (isSame) showFacts()
       else show()
     } catch (problem) {
       if (mine === asked && !edited && (record === undefined || problem.status !== 0)) {
@@ -41,7 +44,9 @@ export function recordPane() {
     }
   }
 
-  const back = () => element('a', { class: 'back', href: link('keys', { in: folder }) }, '‹ Back to the folder')
+  const back = () => compared || past
+    ? element('a', { href: linkToKey(key) }, '‹ Back to the key')
+    : element('a', { class: 'back', href: link('keys', { in: folder }) }, '‹ Back to the folder')
   const title = () => element('h1', { tabindex: '-1' }, nameOf(key))
   let facts
 
@@ -49,9 +54,9 @@ export function recordPane() {
     facts = element('dl', { class: 'facts' })
     pane.replaceChildren(
       back(),
-      element('div', { class: 'heading' }, title(), element('div', { class: 'buttons' }, past ? pastButtons() : buttons())),
+      element('div', { class: 'heading' }, title(), element('div', { class: 'buttons' }, !past && buttons())),
       past ? element('p', { class: 'notice' }, `This is how it was at revision ${number(past)}. `,
-        element('a', { href: linkToKey(key) }, 'Show it as it is now')) : '',
+        element('a', { href: linkToKey(key, { from: past }) }, 'Compare with now')) : '',
       record ? facts : element('p', { class: 'notice' }, past ? 'There was no such key then.' : 'There is no such key now.'),
       record ? valueOf(record) : '',
       historyOf(key))
@@ -80,24 +85,9 @@ export function recordPane() {
     ? [button('Edit', () => edit(record)), button('Delete', erase)]
     : [button('Create it', () => edit(null))]
 
-  const pastButtons = () => (record ? [button('Restore…', restore)] : [])
-
-  /** Opens what it was in the editor. */
-  async function restore() {
-    const then = record
-    const mine = ++asked
-    try {
-      const now = await read(key)
-      if (mine === asked) edit(now, then)
-    } catch (problem) {
-      if (mine === asked) pane.prepend(failure(problem))
-    }
-  }
-
-  /** @param content what to begin with instead of what is there */
-  function edit(current, content = current) {
+  function edit(current) {
     asked++ // what is being read does not replace the editor
-    edited = editor({ key, folder, current, content, done: saved, cancel: () => saved(key) })
+    edited = editor({ key, folder, current, done: saved, cancel: () => saved(key) })
     pane.replaceChildren(back(), edited.element)
     edited.focus()
   }
@@ -140,6 +130,7 @@ export function recordPane() {
       folder = where
       key = parameters.key
       past = parameters.at
+      compared = parameters.from && parameters
       edited = null
       record = failed = undefined
       if ('new' in parameters) {
@@ -150,11 +141,11 @@ export function recordPane() {
       } else {
         pane.replaceChildren(back(), title(), loading())
         load()
-        if (matchMedia('(max-width: 50rem)').matches) pane.querySelector('h1').focus() // the list is gone
+        if (compared || matchMedia('(max-width: 50rem)').matches) pane.querySelector('h1').focus() // the list is gone
       }
     },
     pulse(now) {
-      if (key === undefined || edited || past) return
+      if (key === undefined || edited || past || (compared && !failed)) return
       if (failed ? failed.passes : now !== revision || record?.ttl) load()
       revision = now
     },

@@ -48,7 +48,7 @@ export async function list(prefix, cursor) {
  * of a key such as "..".
  */
 export async function read(key, revision) {
-  const past = revision ? `&revision=${revision}` : ''
+  const past = revision ? `&revision=${encodeURIComponent(revision)}` : ''
   const page = await get(`v1/kv?start=${encode(key)}&end=${encode(`${key}\0`)}${past}`)
   return page.items.length ? record(page.items[0]) : null
 }

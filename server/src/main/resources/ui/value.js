@@ -16,15 +16,21 @@ function imageType({ type, bytes }) {
   return SIGNATURES.find(([, signature]) => start.startsWith(signature))?.[0]
 }
 
+export const jsonOf = text => (/^\s*[[{]/.test(text) ? formatJson(text) : null)
+
 export function valueOf(record) {
   const image = imageType(record)
-  const json = record.text !== null && /^\s*[[{]/.test(record.text) ? formatJson(record.text) : null
-  const forms = [
+  const json = jsonOf(record.text)
+  return oneOf([
     image && ['Image', () => picture(record, image)],
     json !== null && ['JSON', () => text(json)],
     record.text !== null && ['Text', () => text(record.text)],
     ['Bytes', () => dump(record.bytes())],
-  ].filter(Boolean)
+  ].filter(Boolean), button('Download', () => download(record), { class: 'plain' }))
+}
+
+/** Shows the first of `[name, make]`, and buttons for all. */
+export function oneOf(forms, more) {
   const content = element('div', { class: 'content' })
   const choices = forms.map(([name, make]) => button(name, () => choose(name, make)))
   function choose(name, make) {
@@ -33,13 +39,12 @@ export function valueOf(record) {
   }
   choose(...forms[0])
   return element('div', { class: 'value' },
-    element('div', { class: 'forms', role: 'group', 'aria-label': 'Show the value as' },
-      choices, button('Download', () => download(record), { class: 'plain' })),
+    element('div', { class: 'forms', role: 'group', 'aria-label': 'Show the value as' }, choices, more),
     content)
 }
 
 /** Text in a box that can be scrolled with the keyboard. */
-export function text(whole) {
+function text(whole) {
   const box = element('pre', { tabindex: '0', role: 'region', 'aria-label': 'Value' }, whole.slice(0, MOST_TEXT))
   if (whole === '') box.append(element('span', { class: 'hint' }, '(empty)'))
   if (whole.length <= MOST_TEXT) return box

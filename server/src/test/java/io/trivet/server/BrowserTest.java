@@ -70,6 +70,48 @@ class BrowserTest {
     }
 
     @Test
+    void when_revisionIsRestored_then_itReplacesOnlyWhatWasSeen() throws Exception {
+        String first = "\uFEFFhost=db1\r\n" + "equal\r\n".repeat(9) + "<img src=x>\r\n";
+        put("undo", first);
+        put("undo", "host=db2\n" + "equal\n".repeat(9));
+        browser.open(node.uri("/ui/#keys?key=undo"));
+        browser.click("History");
+        browser.click("Compare with now");
+        browser.see("Line ends: CRLF → LF");
+        browser.see("3 equal lines");
+        String marks = "return [...document.querySelectorAll('del, ins')].map(mark => mark.textContent).join()";
+        assertEquals("db1,db2,<img src=x>", browser.run(marks));
+        browser.checkScreens("comparison");
+        String restore = browser.run("return document.querySelector('.primary').textContent");
+        put("undo", "faster");
+        browser.click(restore);
+        browser.see("Nothing was written");
+        browser.see("1 +faster");
+        assertEquals("faster", get("undo"));
+        browser.press(Browser.TAB, Browser.ENTER);
+        browser.see("The value is restored.");
+        assertEquals(first, get("undo"));
+    }
+
+    @Test
+    void when_hunksOfRandomTextsAreApplied_then_theyGiveTheOtherText() {
+        browser.open(node.uri("/ui/"));
+        assertEquals("", browser.run("""
+                return import('./diff.js').then(({ diff }) => {
+                  const random = below => Math.floor(Math.random() * below)
+                  const text = () => Array.from({ length: random(20) }, () => 'abc'[random(3)])
+                  for (let round = 0; round < 5000; round++) {
+                    const [a, b, most] = [text(), text(), random(40)]
+                    let isCoarse = false
+                    const hunks = diff(a, b, most, () => { isCoarse = true })
+                    const made = hunks.reduceRight((all, [i, endI, j, endJ]) => all.toSpliced(i, endI - i, ...b.slice(j, endJ)), a)
+                    if (`${made}` !== `${b}` || (isCoarse && most >= a.length + b.length)) return JSON.stringify({ a, b, most, hunks })
+                  }
+                  return ''
+                })"""));
+    }
+
+    @Test
     void when_keysAndValuesAreMarkup_then_theyStayText() throws Exception {
         String markup = "<img src=x onerror=document.title=0>";
         put("markup/%3Cimg%20src=x%20onerror=document.title=0%3E", markup + "<script>document.title=0</script>");
