@@ -78,6 +78,7 @@ final class Browser implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(
                 "--headless",
                 "--disable-gpu",
+                "--hide-scrollbars",
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
