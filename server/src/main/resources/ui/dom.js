@@ -2,9 +2,11 @@
 
 import { toText } from './bytes.js'
 
+const SHAPES = ['svg', 'path']
+
 /** Creates an element. `onclick` and the like are listeners, everything else is an attribute. */
 export function element(tag, attributes, ...children) {
-  const node = document.createElement(tag)
+  const node = SHAPES.includes(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag)
   for (const [name, value] of Object.entries(attributes ?? {})) {
     if (name.startsWith('on')) node.addEventListener(name.slice(2), value)
     else if (value !== undefined && value !== null && value !== false) node.setAttribute(name, value === true ? '' : value)
@@ -19,6 +21,25 @@ export function update(node, ...children) {
   const isSame = next.childNodes.length === node.childNodes.length
     && [...next.childNodes].every((child, i) => child.isEqualNode(node.childNodes[i]))
   if (!isSame) node.replaceChildren(...next.childNodes)
+}
+
+/** Like `update`, but changes only what differs, so focus and selection stay. Items of a list need an id. Listeners are not renewed. */
+export function patch(node, ...children) {
+  const next = [...element('div', null, children).childNodes]
+  for (const old of [...node.children]) if (old.id && !next.some(child => child.id === old.id)) old.remove()
+  next.forEach((child, i) => {
+    const old = node.childNodes[i]
+    if (!old || (old.id || '') !== (child.id || '')) node.insertBefore(child, old ?? null)
+    else if (old.nodeName !== child.nodeName) old.replaceWith(child)
+    else if (old.isEqualNode(child)) return
+    else if (old instanceof Text) old.data = child.data
+    else {
+      for (const name of old.getAttributeNames()) if (!child.hasAttribute(name)) old.removeAttribute(name)
+      for (const { name, value } of child.attributes) old.setAttribute(name, value)
+      patch(old, ...child.childNodes)
+    }
+  })
+  while (node.childNodes.length > next.length) node.lastChild.remove()
 }
 
 export const button = (label, onclick, attributes) => element('button', { type: 'button', onclick, ...attributes }, label)
@@ -50,7 +71,23 @@ export const number = value => numbers.format(value)
 
 export function size(bytes) {
   if (bytes < 1024) return `${bytes} ${bytes === 1 ? 'byte' : 'bytes'}`
-  return bytes < 1 << 20 ? `${(bytes / 1024).toFixed(1)} KiB` : `${(bytes / (1 << 20)).toFixed(1)} MiB`
+  const power = Math.min(4, Math.floor(Math.log2(bytes) / 10))
+  return `${(bytes / 1024 ** power).toFixed(1)} ${' KMGT'[power]}iB`
+}
+
+/** A measured figure, with no more digits than matter. */
+export const rounded = value => number(value < 10 ? Number(value.toPrecision(2)) : Math.round(value))
+
+/** A measured time. */
+export const seconds = value => (value && value < 1 ? `${rounded(value * 1000)} ms` : value < 100 ? `${rounded(value)} s` : duration(value * 1000))
+
+/** The time of day in 24 hours, which is short enough for an axis. */
+export const clock = (when, hasSeconds) => new Date(when).toTimeString().slice(0, hasSeconds ? 8 : 5)
+
+/** The same, with the day if that is not today. */
+export function moment(when, hasSeconds) {
+  const day = new Date(when).toLocaleDateString()
+  return `${day === new Date().toLocaleDateString() ? '' : `${day} `}${clock(when, hasSeconds)}`
 }
 
 /** A duration of the API, such as 29962ms, in the largest unit that suits it. */

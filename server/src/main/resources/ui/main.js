@@ -1,18 +1,20 @@
 // Shows the view that the address names, and how the connection is.
 
+import { showAlarm } from './alerts.js'
 import { get } from './api.js'
 import { changesView } from './changes.js'
 import { clusterView } from './cluster.js'
 import { element } from './dom.js'
+import { helpView } from './help.js'
 import { keysView } from './keys.js'
 import { leasesView } from './leases.js'
-import { beat, onPulse } from './pulse.js'
+import { beat, onPulse, state } from './pulse.js'
 import { current } from './route.js'
 import './sign-in.js'
 import { tokensView } from './tokens.js'
 
 // Each makes an object with an `element`; `navigate(parameters)`, called whenever the address has changed; `pulse(state)`; and `close()`.
-const VIEWS = { keys: keysView, changes: changesView, leases: leasesView, cluster: clusterView, tokens: tokensView }
+const VIEWS = { keys: keysView, changes: changesView, leases: leasesView, cluster: clusterView, tokens: tokensView, help: helpView }
 
 const main = document.getElementById('main')
 const connection = document.getElementById('connection')
@@ -31,7 +33,7 @@ function show() {
       if (tab.hash === `#${known}`) tab.setAttribute('aria-current', 'page')
       else tab.removeAttribute('aria-current')
     }
-    document.title = `${known[0].toUpperCase()}${known.slice(1)} · Trivet`
+    showAlarm(state, shown)
   }
   view.navigate?.(parameters)
 }
@@ -55,6 +57,7 @@ document.getElementById('skip').addEventListener('click', () => main.focus())
 addEventListener('hashchange', show)
 onPulse(state => {
   showConnection(state)
+  showAlarm(state, shown)
   view.pulse?.(state)
 })
 show()

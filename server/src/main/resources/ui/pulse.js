@@ -4,12 +4,14 @@
 import { get } from './api.js'
 
 const INTERVAL_MILLIS = 2_000
+const HIDDEN_MILLIS = 30_000 // a hidden tab shows alerts in its title
+const FIGURES_MILLIS = 9_500 // nodes have new figures every 10 s
 
 const listeners = []
 let timer
 
-/** What is known: the last answer of /v1/cluster, and the problem if the newest question has failed. */
-export const state = { cluster: null, problem: null }
+/** What is known: the last answer of /v1/cluster with its time, and the problem if the newest question has failed. */
+export const state = { cluster: null, time: null, problem: null }
 
 /** Has `listener(state)` called after each answer. */
 export const onPulse = listener => listeners.push(listener)
@@ -17,14 +19,27 @@ export const onPulse = listener => listeners.push(listener)
 export async function beat() {
   clearTimeout(timer)
   try {
-    state.cluster = await get('v1/cluster')
+    state.cluster = { node: 'this node', alerts: [], ...await get('v1/cluster') } // behind a proxy, a node of 0.4 may answer
+    state.time = Date.now()
     state.problem = null
   } catch (problem) {
     state.problem = problem
   }
   for (const listener of listeners) listener(state)
   clearTimeout(timer)
-  if (!document.hidden) timer = setTimeout(beat, INTERVAL_MILLIS)
+  // After 401 the next token starts the pulse again. Otherwise the page itself would raise the alert about denied clients.
+  if (state.problem?.status !== 401) timer = setTimeout(beat, document.hidden ? HIDDEN_MILLIS : INTERVAL_MILLIS)
+}
+
+/** Makes a function for each pulse. It calls `read` every 10 s, while the tab is seen and the node answers. */
+export function seldom(read) {
+  let next = 0
+  return async () => {
+    if (!state.cluster || state.problem || document.hidden || performance.now() < next) return
+    const due = performance.now() + FIGURES_MILLIS
+    next = Infinity
+    await read().finally(() => (next = due))
+  }
 }
 
 document.addEventListener('visibilitychange', () => document.hidden || beat())

@@ -1,0 +1,48 @@
+// What is wrong now: as a list, as a bar above the other views, in the tab's title, and for a screen reader.
+
+import { element, moment, patch } from './dom.js'
+import { readManual } from './help.js'
+import { sentence } from './notice.js'
+import { link } from './route.js'
+import { isUrgent, verdictOf } from './verdict.js'
+
+const bar = document.getElementById('alarm')
+const news = document.getElementById('news')
+let told = []
+
+const distinct = (alerts, field) => [...new Set(alerts.map(alert => alert[field]))]
+const keyOf = alert => `${alert.name} ${alert.member}`
+
+export const alertList = alerts => element('ul', { class: 'alerts panel', 'aria-label': 'What is wrong' },
+  distinct([...alerts.filter(isUrgent), ...alerts], 'section').map(section => entry(alerts.filter(alert => alert.section === section))))
+
+function entry(alerts) {
+  const [{ section, title }] = alerts
+  const [mood, word] = alerts.some(alert => alert.severity === 'critical') ? ['bad', 'Critical']
+    : alerts.some(isUrgent) ? ['busy', 'Warning'] : ['', 'Not urgent yet']
+  return element('li', { id: `alert-${section}`, class: !mood && 'quiet' },
+    element('strong', null, element('span', { class: `dot ${mood}`, role: 'img', title: word }), title),
+    element('div', null, alerts.map(({ summary, since }) =>
+      element('p', null, summary, ' ', element('span', { class: 'hint' }, `· since ${moment(since)}`)))),
+    element('a', { href: link('help', { section }), 'aria-label': `What to do: ${title}` }, 'What to do'))
+}
+
+/** @param view the name of the view that is shown */
+export function showAlarm({ cluster, problem }, view) {
+  const urgent = cluster?.alerts.filter(isUrgent) ?? []
+  const titles = distinct(urgent, 'title')
+  const first = cluster && problem ? (problem.status ? problem.title : 'No answer') : titles[0]
+  document.title = `${first ? `⚠ ${first} · ` : ''}${view[0].toUpperCase()}${view.slice(1)} · Trivet`
+  bar.hidden = !urgent.length || view === 'cluster'
+  if (!cluster) return
+  if (cluster.alerts.length && !problem) readManual().catch(() => {}) // now, as the node may be gone when it is needed
+  const { mood, title } = verdictOf(cluster)
+  bar.className = `alarm ${problem ? '' : `is-${mood}`}`
+  patch(bar, urgent.length ? [
+    element('strong', null, `${problem ? 'Last known: ' : ''}${title}.`), ` ${titles.map(sentence).join(' ')} `, element('u', null, 'Details'),
+  ] : [])
+  const fresh = urgent.filter(alert => !told.includes(keyOf(alert)))
+  if (fresh.length) news.textContent = fresh.map(alert => `${alert.title}: ${alert.summary}.`).join(' ')
+  else if (told.length && !urgent.length) news.textContent = 'The alerts have ended.'
+  told = urgent.map(keyOf)
+}
