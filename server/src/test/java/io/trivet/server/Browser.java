@@ -38,7 +38,9 @@ final class Browser implements AutoCloseable {
     // How a WebDriver calls keys.
     static final String TAB = "\uE004";
     static final String ENTER = "\uE007";
+    static final String HOME = "\uE011";
     static final String LEFT = "\uE012";
+    static final String RIGHT = "\uE014";
 
     /** In pixels of CSS. */
     private enum Screen {

@@ -1,19 +1,29 @@
 package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The web page in Chromium, as people use it. */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BrowserTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     @TempDir
     private static Path folder;
 
@@ -119,7 +129,7 @@ class BrowserTest {
         browser.click(markup);
         browser.see(markup + "<script>");
         assertEquals("0", browser.run("return document.querySelectorAll('main img, main script').length"));
-        assertEquals("Keys · Trivet", browser.run("return document.title"));
+        assertTrue(browser.run("return document.title").endsWith("Keys · Trivet"));
         browser.checkScreens("keys");
     }
 
@@ -132,6 +142,7 @@ class BrowserTest {
     }
 
     @Test
+    @Order(Order.DEFAULT + 2) // the node loses its history
     void when_nodeIsGone_then_thePageSaysSoAndComesBack() throws Exception {
         browser.open(node.uri("/ui/"));
         browser.see("solo leads");
@@ -139,6 +150,79 @@ class BrowserTest {
         browser.see("Connection lost");
         node.start();
         browser.see("solo leads");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1) // the second point comes 20 s after the node's start
+    void when_nodeHasAPast_then_theKeyboardMovesThroughItsCharts() throws Exception {
+        Eventually.holds(() -> history().path("times").size() >= 2);
+        browser.open(node.uri("/ui/#cluster"));
+        browser.see("will stop if solo fails");
+        browser.see("Memory in use");
+        browser.run("document.querySelector('[type=range]').focus()");
+        browser.press(Browser.HOME, Browser.RIGHT);
+        String second = browser.run("return new Date(%s).toTimeString().slice(0, 8)"
+                .formatted(history().at("/times/1")));
+        browser.see("At " + second);
+        browser.press(Browser.LEFT);
+        String spoken = browser.run("return document.activeElement.ariaValueText");
+        assertTrue(!spoken.startsWith(second) && spoken.matches(".*Memory in use [0-9.]+ [MG]iB.*"), spoken);
+        String width = browser.run("return document.querySelector('[aria-label^=Memory] .line').getBBox().width");
+        assertTrue(Double.parseDouble(width) > 0, width);
+        browser.checkScreens("charts");
+    }
+
+    private static JsonNode history() throws Exception {
+        return JSON.readTree(node.send("GET", "/v1/cluster/history", null).body());
+    }
+
+    @Test
+    void when_memberStops_then_thePageSaysWhatToDo_andShowsTheLoadToOperatorsOnly() throws Exception {
+        String root = "a-secret-of-32-characters-or-more";
+        try (TestCluster cluster =
+                new TestCluster(Files.createDirectory(folder.resolve("cluster")), root, "http.slow_request=1ms")) {
+            String allow = "{\"name\":\"<img src=c>\",\"allow\":[{\"access\":\"write\",\"prefix\":\"\"}]}";
+            String made = cluster.ask(0, "POST", "/v1/auth/tokens", allow, "Authorization", "Bearer " + root)
+                    .text();
+            String writer = JSON.readTree(made).path("token").asText();
+            browser.open(URI.create(TestTls.SCHEME + "://127.0.0.1:" + cluster.port(0) + "/ui/"));
+            browser.type("Token", root);
+            browser.click("Sign in");
+            browser.see("There are no keys yet.");
+            Eventually.holds(
+                    () -> { // a node lists no rare client, and keeps only ten slow requests a second
+                        for (int i = 0; i < 10; i++) {
+                            cluster.ask(
+                                    0, "PUT", "/v1/kv/%3Cimg%20src=p%3E/a", "v", "Authorization", "Bearer " + writer);
+                        }
+                        String load = cluster.ask(0, "GET", "/v1/load", "", "Authorization", "Bearer " + root)
+                                .text();
+                        return load.contains("\"<img src=p>/\"") && load.contains("\"<img src=p>/a\"");
+                    });
+            browser.click("Cluster");
+            browser.see("will go on if one node fails");
+            browser.see("<img src=c> at 127.0.0.1 · on n0");
+            browser.see("<img src=p>/ · on n0");
+            browser.see("PUT /v1/kv/<img src=p>/a");
+            assertEquals("0", browser.run("return document.querySelectorAll('main img').length"));
+
+            int follower = browser.run("return connection.textContent").equals("n1 leads") ? 2 : 1;
+            cluster.stop(follower);
+            browser.see("n" + follower + " does not answer · since");
+            browser.see("will stop if one more node fails");
+            browser.checkScreens("cluster");
+            browser.click("What to do");
+            browser.see("its process does not run");
+            browser.see("needs attention. A node is unreachable.");
+            assertEquals("⚠ A node is unreachable · Help · Trivet", browser.run("return document.title"));
+
+            browser.click("Tokens");
+            browser.click("Sign out");
+            browser.type("Token", writer);
+            browser.click("Sign in");
+            browser.click("Cluster");
+            browser.see("a token needs the permission “operate”");
+        }
     }
 
     @Test
