@@ -11,6 +11,9 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
+import io.trivet.statemachine.locks.LockList;
+import io.trivet.statemachine.locks.LockLister;
+import io.trivet.statemachine.locks.LockQuery;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
@@ -59,6 +62,11 @@ public final class StoreView {
         return new TransactionRun(
                         new ViewedRecords(view, time), Meta.state(view).revision())
                 .run(transaction);
+    }
+
+    /** Lists locks with their holders and waiters. Looks at the records that expire, as many as the query allows. */
+    public LockList locks(LockQuery query) {
+        return LockLister.list(view, time, published.accounts(), query);
     }
 
     /** A lease, null when there is none with this id. */

@@ -4,6 +4,7 @@ import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.storage.ClusterTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,18 @@ public record Accounts(
                         && Arrays.equals(now.hash(), decided.hash())
                         && permissions(now).include(allowed));
         return goesOn ? newest : null;
+    }
+
+    /** As {@link Tokens#isCurrent}. */
+    public boolean isCurrent(TokenVersion decided, ClusterTime time) {
+        return isCurrent(tokens.get(decided.id()), roles, decided, time);
+    }
+
+    static boolean isCurrent(
+            @Nullable Token token, SortedMap<String, Role> roles, TokenVersion decided, ClusterTime time) {
+        return token != null
+                && version(token, roles) == decided.number()
+                && (token.expiry() == null || !time.isOver(token.expiry()));
     }
 
     static long version(Token token, SortedMap<String, Role> roles) {

@@ -113,10 +113,7 @@ public final class Tokens {
 
     /** Whether a token is still as it was when a permission was checked. */
     public boolean isCurrent(TokenVersion decided, ClusterTime time) {
-        Token token = tokens.get(decided.id());
-        return token != null
-                && Accounts.version(token, roles) == decided.number()
-                && (token.expiry() == null || !time.isOver(token.expiry()));
+        return Accounts.isCurrent(tokens.get(decided.id()), roles, decided, time);
     }
 
     /** Adds a token, or puts it in the place of the one with its id; returns whether there is room for it. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +133,49 @@ public final class ExpiryRows {
             keys.add(Arrays.copyOfRange(rows.key(), 1 + Long.BYTES, rows.key().length));
         }
         return keys;
+    }
+
+    /** Takes the keys of leases. */
+    @FunctionalInterface
+    public interface KeyVisitor {
+        /** Returns whether it wants the next one. */
+        boolean visit(byte[] key, long lease);
+    }
+
+    /** Passes the keys of all leases to a visitor; returns false when that has stopped it. */
+    public static boolean visitKeysOfLeases(View view, KeyVisitor visitor) {
+        try (Cursor rows = view.rows(Family.META, allKeys(), new byte[] {KEY_OF_LEASE + 1})) {
+            for (; rows.hasRow(); rows.next()) {
+                byte[] row = rows.key();
+                if (!visitor.visit(
+                        Arrays.copyOfRange(row, 1 + Long.BYTES, row.length),
+                        ByteBuffer.wrap(row).getLong(1))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * The same for the keys of records with a time of their own, the earliest deadline first.
+     *
+     * @param maxLeases after so many rows of leases it stops too, as the visitor cannot count them
+     */
+    public static boolean visitKeysWithTtl(View view, long maxLeases, Predicate<byte[]> visitor) {
+        long leases = 0;
+        try (Cursor rows = view.rows(Family.META, allDue(), new byte[] {DUE + 1})) {
+            for (; rows.hasRow(); rows.next()) {
+                byte[] row = rows.key();
+                boolean goesOn = row[SUBJECT_AT - 1] == WHOLE_LEASE
+                        ? ++leases < maxLeases
+                        : visitor.test(Arrays.copyOfRange(row, SUBJECT_AT, row.length));
+                if (!goesOn) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /**

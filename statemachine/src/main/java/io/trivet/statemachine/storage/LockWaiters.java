@@ -73,6 +73,11 @@ public final class LockWaiters {
         ExpiryTime expiry(long millis) {
             return ExpiryTime.from(heardAt, millis);
         }
+
+        /** Whether it would get the lock in its turn, and not be passed over. */
+        boolean isEligible(ClusterTime time, Predicate<TokenVersion> isCurrent) {
+            return !time.isOver(expiry(MAX_SILENCE_MILLIS)) && (token == null || isCurrent.test(token));
+        }
     }
 
     /** What the next in a queue has asked for, and until when it must ask again to keep it. */
@@ -83,24 +88,33 @@ public final class LockWaiters {
         last = row == null ? 0 : ByteBuffer.wrap(row).getLong();
         try (Cursor rows = database.rows(Family.META, new byte[] {WAITER}, new byte[] {WAITER + 1})) {
             for (; rows.hasRow(); rows.next()) {
-                long number = ByteBuffer.wrap(rows.key()).getLong(1);
-                byte[] heard = database.get(Family.META, row(HEARD, number));
-                if (heard == null) {
-                    throw new StoreException("the store contradicts itself: nothing was heard of who waits for a lock");
-                }
-                ByteReader in = new ByteReader(ByteBuffer.wrap(rows.value()), WHAT);
-                int version = in.version(VERSION);
-                byte[] key = in.key();
-                Waiter waiter = new Waiter(
-                        number,
-                        key,
-                        LockRequest.read(in),
-                        version == WITHOUT_TOKEN ? null : TokenVersion.read(in),
-                        ByteBuffer.wrap(heard).getLong());
-                in.end();
-                enqueue(key, waiter);
+                Stored stored = read(database, rows);
+                enqueue(stored.key(), stored.waiter());
             }
         }
+    }
+
+    /** A waiter with the key of its lock. */
+    private record Stored(byte[] key, Waiter waiter) {}
+
+    /** Reads the waiter at which a cursor stands. */
+    private static Stored read(RowSource source, Cursor rows) {
+        long number = ByteBuffer.wrap(rows.key()).getLong(1);
+        byte[] heard = source.get(Family.META, row(HEARD, number));
+        if (heard == null) {
+            throw new StoreException("the store contradicts itself: nothing was heard of who waits for a lock");
+        }
+        ByteReader in = new ByteReader(ByteBuffer.wrap(rows.value()), WHAT);
+        int version = in.version(VERSION);
+        byte[] key = in.key();
+        Waiter waiter = new Waiter(
+                number,
+                key,
+                LockRequest.read(in),
+                version == WITHOUT_TOKEN ? null : TokenVersion.read(in),
+                ByteBuffer.wrap(heard).getLong());
+        in.end();
+        return new Stored(key, waiter);
     }
 
     private static byte[] key(byte[] row) {
@@ -222,8 +236,8 @@ public final class LockWaiters {
         }
         Map<ByteBuffer, Waiter> queue = queue(key);
         for (Waiter waiter : queue.values()) {
-            ExpiryTime expiry = waiter.expiry(MAX_SILENCE_MILLIS);
-            if (!time.isOver(expiry) && (waiter.token == null || isCurrent.test(waiter.token))) {
+            if (waiter.isEligible(time, isCurrent)) {
+                ExpiryTime expiry = waiter.expiry(MAX_SILENCE_MILLIS);
                 // Not before now, even where there was no leader when it would have been over.
                 return new Next(waiter.request, new ExpiryTime(MAX_SILENCE_MILLIS, time.end(expiry)));
             }
@@ -233,6 +247,35 @@ public final class LockWaiters {
         }
         queues.remove(ByteBuffer.wrap(key));
         return null;
+    }
+
+    /** Takes the requests that wait. */
+    @FunctionalInterface
+    public interface Visitor {
+        /**
+         * Returns whether it wants the next one.
+         *
+         * @param number the request's place among all that ever waited, from 1 on
+         */
+        boolean visit(byte[] key, LockRequest request, long number);
+    }
+
+    /**
+     * Passes the requests of a view that would not be passed over to a visitor, in their order; returns false when that has stopped it.
+     * Any thread.
+     */
+    public static boolean visitWaiting(
+            View view, ClusterTime time, Predicate<TokenVersion> isCurrent, Visitor visitor) {
+        try (Cursor rows = view.rows(Family.META, new byte[] {WAITER}, new byte[] {WAITER + 1})) {
+            for (; rows.hasRow(); rows.next()) {
+                Stored stored = read(view, rows);
+                Waiter waiter = stored.waiter();
+                if (waiter.isEligible(time, isCurrent) && !visitor.visit(stored.key(), waiter.request, waiter.number)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** @throws StoreException when a request waits for a lock that is free */
