@@ -51,6 +51,7 @@ class AccessTest {
         call("GET /v1/leases/{key}", "read", "/v1/leases/LEASE", "");
         call("POST /v1/leases/{key}", "write", "/v1/leases/LEASE/keepalive", "");
         call("DELETE /v1/leases/{key}", "write", "/v1/leases/LEASE", "");
+        call("GET /v1/locks", "read something", "/v1/locks?prefix=$", "");
         call("POST /v1/locks/{key}", "write", "/v1/locks/$lock", "{'ttl':'10s'}");
         call("PUT /v1/locks/{key}", "write", "/v1/locks/$lock?token=1", "");
         call("DELETE /v1/locks/{key}", "write", "/v1/locks/$lock?token=1", "");
@@ -201,6 +202,7 @@ class AccessTest {
                     case "read" -> reads && (everything || inside);
                     case "write" -> writes && (everything || inside);
                     case "read everything" -> reads && everything;
+                    case "read something" -> reads;
                     case "write something" -> writes;
                     default -> needs.equals(allows);
                 };
@@ -372,6 +374,16 @@ class AccessTest {
                 201,
                 send(other, "PUT", "/v1/kv/in/own", "v", "Kv-Lease", grant(other))
                         .statusCode());
+    }
+
+    @Test
+    void when_locksAreListed_then_theTokenSeesOnlyItsOwnKeys() {
+        for (String side : List.of("in/", "out/")) {
+            send(ROOT, "POST", "/v1/locks/" + side + "listed", "{'ttl':'100s'}");
+        }
+        String seen = send(TOKENS.get("read"), "GET", "/v1/locks", "").body();
+        assertTrue(seen.contains("in/listed") && !seen.contains("out/"), seen);
+        assertTrue(send(ROOT, "GET", "/v1/locks", "").body().contains("out/listed"));
     }
 
     @Test

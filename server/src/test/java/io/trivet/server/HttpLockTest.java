@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -106,6 +107,32 @@ class HttpLockTest {
         assertEquals("lock_lost", code(409, send("DELETE", "/v1/locks/$?token=" + token, "")));
         assertEquals("lock_lost", code(409, send("PUT", "/v1/locks/$?token=" + token, "")));
         assertEquals(404, send("GET", "/v1/kv/$", "").statusCode());
+    }
+
+    @Test
+    void when_locksAreListed_then_theyHaveTheirHoldersAndWaiters() throws Exception {
+        long ann = lock("{'ttl':'10m','value':'ann'}");
+        var ben = sending("POST", "/v1/locks/$", "{'ttl':'30s','wait':'60s','value':'b" + "ä".repeat(200) + "'}");
+        awaitWaiting(1);
+        String lease = json(201, send("POST", "/v1/leases", "{'ttl':'10m'}"))
+                .path("id")
+                .textValue();
+        send("PUT", "/v1/kv/$/" + lease, "cid", "Kv-Lease", lease);
+        String list = "/v1/locks?start=$&end=$%00";
+        JsonNode locks = json(200, send("GET", list, "")).path("locks");
+        assertEquals(List.of("lock", "etcd_election"), locks.findValuesAsText("kind"));
+        assertEquals(List.of("ann", "b" + "ä".repeat(127), "cid"), locks.findValuesAsText("value"));
+        assertEquals(401, locks.at("/0/waiters/0/value_bytes").intValue());
+        assertEquals(ann, locks.at("/0/holder/token").longValue());
+        assertEquals(lease, locks.at("/1/holder/lease").textValue());
+        assertTrue(locks.at("/0/holder").has("since") && locks.at("/1/holder").has("asked"), locks.toString());
+
+        send("PUT", "/v1/kv/$", "ann works");
+        JsonNode first = json(200, send("GET", list + "&limit=1&consistency=stale", ""));
+        assertTrue(
+                first.path("more").booleanValue() && first.at("/locks/0/holder").has("modified"), first.toString());
+        send("DELETE", "/v1/kv/$", "");
+        json(200, ben.join());
     }
 
     @Test

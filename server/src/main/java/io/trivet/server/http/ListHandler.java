@@ -44,7 +44,7 @@ final class ListHandler {
     private static final Pattern ACCEPTS_LINES =
             Pattern.compile(Pattern.quote(LINES) + "(?![^,;]*;\\s*q=0(\\.0*)?\\s*(,|$))", Pattern.CASE_INSENSITIVE);
 
-    private static final int DEFAULT_LIMIT = 100;
+    static final int DEFAULT_LIMIT = 100;
 
     /** A page ends with the record that exceeds this size. */
     private static final long PAGE_BYTES = 1 << 20;

@@ -64,6 +64,9 @@ final class Routes {
         "timeout"
     };
     private static final String[] WHAT_TO_DELETE = {"prefix", "start", "end", "limit", "timeout"};
+    private static final String[] WHICH_LOCKS = {
+        "prefix", "start", "end", "limit", "consistency", "max_stale", "timeout"
+    };
     private static final String[] WHICH_LOCK = {"token", "timeout"};
     private static final String GET = "/get";
     private static final String SET = "/set";
@@ -113,6 +116,7 @@ final class Routes {
         ListHandler list = new ListHandler(services.lists());
         LeaseHandler lease = new LeaseHandler(keys, services.leases(), services.lists(), writes);
         LockHandler lock = new LockHandler(keys, services.locks(), writes);
+        LockListHandler lockList = new LockListHandler(services.lists());
         TransactionHandler transaction = new TransactionHandler(keys, writes);
         WatchHandler watch = new WatchHandler(services, config.http().idleTimeout());
         ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
@@ -148,6 +152,7 @@ final class Routes {
                 read(LEASE, Rule.IN_HANDLER, lease::get).query("timeout"),
                 write("POST", LEASE, Rule.IN_HANDLER, lease::keepAlive).headers(LOCK, IDEMPOTENCY_KEY),
                 write("DELETE", LEASE, Rule.IN_HANDLER, lease::end).headers(LOCK, IDEMPOTENCY_KEY),
+                read(LockListHandler.PATH, Rule.IN_HANDLER, lockList::get).query(WHICH_LOCKS),
                 write("POST", LOCKED_KEY, Rule.WRITE_KEY, lock::lock)
                         .headers(IDEMPOTENCY_KEY)
                         .body(BodyLimit.ofSet(limits)),
@@ -244,6 +249,7 @@ final class Routes {
                 || path.equals(WATCH)
                 || path.startsWith(RECORDS)
                 || path.startsWith(LEASES)
+                || path.equals(LockListHandler.PATH)
                 || path.startsWith(LockHandler.PATH)
                 || EtcdApi.has(path);
     }

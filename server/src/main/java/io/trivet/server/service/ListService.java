@@ -3,6 +3,7 @@ package io.trivet.server.service;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.HeldView;
@@ -11,20 +12,23 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
+import io.trivet.statemachine.locks.LockQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists of records. Thread-safe. They are made on threads of their own, so that a long list does not delay reads of
+ * Lists of records and of locks. Thread-safe. They are made on threads of their own, so that a long list does not delay reads of
  * single keys. Each page reads the store only briefly, so that it does not delay the installation of a snapshot either.
  * Futures fail with {@link FailureException}.
  */
 public final class ListService implements AutoCloseable {
     private static final int PAGE_THREADS = 2;
+    private static final int MAX_LOCK_LISTS = 16;
 
     private final Scheduler scheduler;
     private final KeyValueService keys;
@@ -32,6 +36,11 @@ public final class ListService implements AutoCloseable {
     private final PageCounts pageCounts = new PageCounts();
     private final Executor pages;
     private final Executor parts;
+
+    /** A list of locks may take a second, so the pages do not share their threads with it. */
+    private final Executor locks;
+
+    private final Semaphore lockLists = new Semaphore(MAX_LOCK_LISTS);
     private volatile boolean stopping;
 
     /**
@@ -43,16 +52,36 @@ public final class ListService implements AutoCloseable {
         this.store = store;
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
         this.parts = scheduler.pool("trivet-parts", partThreads);
+        this.locks = scheduler.pool("trivet-lock-lists", 1);
     }
 
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
         Deadline deadline = deadline(options.timeout());
         return keys.whenFresh(options, thread, pages, () -> {
-            // Before the read: a round that ends during it would make the answer look fresher than it is.
-            Duration staleness = options.consistency() == Consistency.STALE ? keys.staleness() : null;
+            Duration staleness = staleness(options);
             return new KvList(page(this::fromStore, request, deadline), options.consistency(), staleness);
         });
+    }
+
+    /** Lists locks. One list is read at a time, and a few wait for that; more are refused as overloaded. */
+    public CompletableFuture<KvLocks> locks(LockQuery query, ReadOptions options, Executor thread) {
+        if (!lockLists.tryAcquire()) {
+            return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
+                    Cause.OVERLOADED, "too many lists of locks are under way on this node")));
+        }
+        Deadline deadline = deadline(options.timeout());
+        return keys.whenFresh(options, thread, locks, () -> {
+                    requireTime(deadline);
+                    Duration staleness = staleness(options);
+                    return new KvLocks(keys.view(view -> view.locks(query)), staleness, keys.clusterMillis());
+                })
+                .whenComplete((read, failure) -> lockLists.release());
+    }
+
+    /** Call it before the read: a round that ends during the read would make the answer look fresher than it is. */
+    private @Nullable Duration staleness(ReadOptions options) {
+        return options.consistency() == Consistency.STALE ? keys.staleness() : null;
     }
 
     /**
@@ -137,11 +166,7 @@ public final class ListService implements AutoCloseable {
         long count = 0;
         long newest = 0;
         while (true) {
-            if (stopping) {
-                throw FailureException.stopping();
-            } else if (deadline != null && deadline.hasPassed()) {
-                throw FailureException.late("the list was not ready within the request's timeout");
-            }
+            requireTime(deadline);
             ListRequest now = next;
             ListResult.Page page = found(keys.fromStore(() -> source.apply(now)));
             count += page.count();
@@ -150,6 +175,14 @@ public final class ListService implements AutoCloseable {
                 return new ListResult.Page(page.revision(), newest, page.entries(), count, page.rest());
             }
             next = next.rest(page);
+        }
+    }
+
+    private void requireTime(@Nullable Deadline deadline) {
+        if (stopping) {
+            throw FailureException.stopping();
+        } else if (deadline != null && deadline.hasPassed()) {
+            throw FailureException.late("the list was not ready within the request's timeout");
         }
     }
 
