@@ -70,7 +70,7 @@ export function leasesView() {
     element: element('section', { class: 'page', 'aria-label': 'Leases' },
       element('h1', null, 'Leases'),
       element('p', { class: 'hint' }, 'A lease is a time that many keys share: they are deleted when it ends. ',
-        'A lock is a key too. Open it to see who has it.'),
+        'The view ', element('a', { href: '#locks' }, 'Locks'), ' shows which of them are locks, and who waits.'),
       content),
     navigate(parameters) {
       open = /^[0-9a-f]+$/.test(parameters.id) ? parameters.id : undefined

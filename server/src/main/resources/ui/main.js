@@ -8,13 +8,16 @@ import { element } from './dom.js'
 import { helpView } from './help.js'
 import { keysView } from './keys.js'
 import { leasesView } from './leases.js'
+import { locksView } from './locks.js'
 import { beat, onPulse, state } from './pulse.js'
 import { current } from './route.js'
 import './sign-in.js'
 import { tokensView } from './tokens.js'
 
 // Each makes an object with an `element`; `navigate(parameters)`, called whenever the address has changed; `pulse(state)`; and `close()`.
-const VIEWS = { keys: keysView, changes: changesView, leases: leasesView, cluster: clusterView, tokens: tokensView, help: helpView }
+const VIEWS = {
+  keys: keysView, changes: changesView, locks: locksView, leases: leasesView, cluster: clusterView, tokens: tokensView, help: helpView,
+}
 
 const main = document.getElementById('main')
 const connection = document.getElementById('connection')

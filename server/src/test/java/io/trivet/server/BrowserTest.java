@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -139,6 +140,24 @@ class BrowserTest {
         browser.see("Live.");
         put("live/a", "the news");
         browser.see("the news");
+    }
+
+    @Test
+    void when_locksChange_then_thePageFollowsAndTheFocusStays() throws Exception {
+        String ask = "{\"ttl\":\"60s\",\"wait\":\"60s\",\"value\":\"NAME\"}";
+        node.send("POST", "/v1/locks/jobs/nightly", ask.replace("NAME", "<img src=x>"));
+        var ben = node.sending("POST", "/v1/locks/jobs/nightly", ask.replace("NAME", "ben".repeat(200)));
+        browser.open(node.uri("/ui/#locks"));
+        browser.see("Held by<img src=x>since");
+        browser.see("1 client waitsben");
+        browser.run("window.focused = document.querySelector('.locks a'); focused.focus()");
+        node.send("POST", "/v1/locks/backup", ask.replace("NAME", ""));
+        browser.see("a client without a name");
+        assertEquals("true", browser.run("return document.activeElement === focused"));
+        browser.checkScreens("locks");
+        List.of("jobs/nightly", "backup").forEach(key -> node.send("DELETE", "/v1/kv/" + key, null));
+        assertEquals(200, ben.join().statusCode());
+        node.send("DELETE", "/v1/kv/jobs/nightly", null);
     }
 
     @Test

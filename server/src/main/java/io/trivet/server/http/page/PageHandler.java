@@ -48,6 +48,7 @@ public final class PageHandler {
             "leases.js",
             "lines.js",
             "load.js",
+            "locks.js",
             "main.js",
             "markdown.js",
             "notice.js",
