@@ -2,7 +2,7 @@
 
 import { request, token } from './api.js'
 import { encode, fromJson, fromText, toText } from './bytes.js'
-import { button, duration, element, nameOf, number, time, update } from './dom.js'
+import { button, duration, element, nameOf, number, patch, time, update } from './dom.js'
 import { failure, loading } from './notice.js'
 import { state } from './pulse.js'
 import { link, linkToKey } from './route.js'
@@ -41,7 +41,7 @@ export function locksView() {
     slow.hidden = pause < OLD_MILLIS && !slow.contains(document.activeElement)
     update(pace, 'Read at ', time(new Date().toISOString()), `, and again in ${duration(pause)}, to spare the node.`)
     update(notice, read.problem ? failure(read.problem) : parseInt(read.age, 10) < OLD_MILLIS && state.cluster?.leader !== null ? '' : old())
-    merge(content, element('div', null, read.list && listOf(read.list, prefix)))
+    patch(content, read.list && listOf(read.list, prefix))
   }
 
   return {
@@ -61,25 +61,6 @@ export function locksView() {
   }
 }
 
-/** As `update`, but it keeps each node that is still there: the times change with each answer, and the focus must stay. */
-function merge(node, next) {
-  let old = node.firstChild
-  for (const child of [...next.childNodes]) {
-    const bare = child.cloneNode()
-    let same = old
-    while (same && !same.cloneNode().isEqualNode(bare)) same = child.tagName && same.nextSibling
-    if (!same) {
-      node.insertBefore(child, old)
-      continue
-    }
-    while (old !== same) (old = old.nextSibling).previousSibling.remove()
-    merge(same, child)
-    old = same.nextSibling
-  }
-  while (old?.nextSibling) old.nextSibling.remove()
-  old?.remove()
-}
-
 const note = (...text) => element('p', { class: 'notice' }, text)
 const hint = (...text) => element('p', { class: 'hint' }, text)
 
@@ -88,7 +69,7 @@ const old = () => element('p', { class: 'notice failure', role: 'status' },
 
 const listOf = ({ locks, more, complete }, prefix) => [
   !complete && note('Some locks may be missing: too many records expire for the node to look at all. Enter the beginning of a name.'),
-  locks.length ? element('ul', { class: 'locks' }, locks.map(entry))
+  locks.length ? element('ul', { id: 'held', class: 'locks' }, locks.map(entry))
     : complete && note(prefix ? 'No lock with such a name is held.' : 'No lock is held, and no election runs.',
       ' Programs take locks with POST /v1/locks/{key}, or with etcd’s API; they appear here by themselves.'),
   more && note(`These are the first ${number(locks.length)}. Enter the beginning of a name to see others.`),
@@ -99,7 +80,7 @@ function entry(lock) {
   const key = fromJson(lock, 'key')
   const isElection = lock.kind === 'etcd_election'
   const unlisted = lock.waiting - lock.waiters.length
-  return element('li', { 'data-lock': `${lock.kind} ${encode(key)}` },
+  return element('li', { id: `${lock.kind}-${encode(key)}` },
     element('div', null,
       element('h2', null, element('a', { href: lock.kind === 'lock' ? linkToKey(key) : link('keys', { in: `${key}/` }) }, nameOf(key))),
       hint(KINDS[lock.kind])),
@@ -109,7 +90,7 @@ function entry(lock) {
     element('div', null,
       element('p', { class: lock.waiting && !isElection ? 'hint waits' : 'hint' },
         `${lock.waiting ? number(lock.waiting) : 'No'} ${isElection ? 'other candidate' : 'client'}${lock.waiting > 1 ? 's wait' : ' waits'}`),
-      lock.waiting > 0 && element('ol', null, lock.waiters.map(waiter => element('li', { 'data-token': waiter.token }, client(waiter)))),
+      lock.waiting > 0 && element('ol', null, lock.waiters.map(waiter => element('li', { id: waiter.token && `waiter-${encode(key)}-${waiter.lease}` }, client(waiter)))),
       unlisted > 0 && hint(`and ${number(unlisted)} more`)))
 }
 

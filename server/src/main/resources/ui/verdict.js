@@ -6,7 +6,7 @@ export const isUrgent = alert => alert.severity === 'critical' || alert.firing
 const answers = member => member.role !== 'unreachable'
 
 /** Such a member takes no writes, but does not block them either. */
-const waitsForSpace = member => /snapshot needs/.test(member.shortage)
+const waitsForSpace = member => member.shortage && member.total_bytes
 
 /** Returns a `mood`, a `title`, and a `text` about writes and further failures. */
 export function verdictOf({ node, leader, members, alerts }) {

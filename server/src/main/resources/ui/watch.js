@@ -5,6 +5,7 @@ import { encode } from './bytes.js'
 
 const SILENCE_MILLIS = 25_000 // a node sends something every 10 s
 const LONGEST_PAUSE_MILLIS = 8_000
+const DENIED_PAUSE_MILLIS = 30_000 // or the page itself would raise the alert about denied clients
 
 /** The objects of an answer with one in each line. `alive` is called whenever something comes. */
 export async function* lines(answer, alive = () => {}) {
@@ -58,6 +59,7 @@ export async function watch(prefix, place, signal, on) {
     } catch (problem) {
       if (signal.aborted) return
       on.live(false, problem)
+      if ([401, 403].includes(problem.status)) pause = DENIED_PAUSE_MILLIS
       if (['compacted', 'future_revision'].includes(problem.code)) {
         place.next = null
         on.gap()
@@ -66,7 +68,10 @@ export async function watch(prefix, place, signal, on) {
       clearTimeout(silence)
       signal.removeEventListener('abort', end)
     }
-    await new Promise(resolve => setTimeout(resolve, pause))
+    await new Promise(resolve => {
+      setTimeout(resolve, pause)
+      if (pause === DENIED_PAUSE_MILLIS) addEventListener('hashchange', resolve, { once: true }) // as after a new token
+    })
     pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)
   }
 }
