@@ -50,21 +50,21 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests because it cannot serve them"
+          summary: "{{ $labels.instance }} has refused requests because it could not serve them"
           runbook: docs/troubleshooting.md#clients-get-503
       - alert: TrivetClientsThrottled
         expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",status="429"}[1m])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests of a client that asks too much"
+          summary: "{{ $labels.instance }} has refused requests of a client that asks too much"
           runbook: docs/troubleshooting.md#clients-get-429
       - alert: TrivetClientsDenied
         expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",status=~"401|403"}[1m])) > 0.1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests whose token is missing, invalid or does not allow them"
+          summary: "{{ $labels.instance }} has refused requests whose token is missing, invalid or does not allow them"
           runbook: docs/troubleshooting.md#clients-get-401-or-403
       - alert: TrivetWritesUnknown
         expr: rate(trivet_writes_unknown_total[5m]) > 0

@@ -126,21 +126,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
-              summary: b refuses requests because it cannot serve them
+              summary: b has refused requests because it could not serve them
               runbook: docs/troubleshooting.md#clients-get-503
       - eval_time: 4m
         alertname: TrivetClientsThrottled
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
-              summary: b refuses requests of a client that asks too much
+              summary: b has refused requests of a client that asks too much
               runbook: docs/troubleshooting.md#clients-get-429
       - eval_time: 4m
         alertname: TrivetClientsDenied
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
-              summary: b refuses requests whose token is missing, invalid or does not allow them
+              summary: b has refused requests whose token is missing, invalid or does not allow them
               runbook: docs/troubleshooting.md#clients-get-401-or-403
 
   - name: everything at once
