@@ -225,6 +225,13 @@ class BrowserTest {
             browser.see("PUT /v1/kv/<img src=p>/a");
             assertEquals("0", browser.run("return document.querySelectorAll('main img').length"));
 
+            Eventually.holds(() ->
+                    JSON.readTree(cluster.ask(0, "GET", "/v1/cluster/load", "", "Authorization", "Bearer " + root)
+                                            .text())
+                                    .path("nodes")
+                                    .size()
+                            == 3); // the other members have reported, 10 s after the start
+
             int follower = browser.run("return connection.textContent").equals("n1 leads") ? 2 : 1;
             cluster.stop(follower);
             browser.see("n" + follower + " does not answer · since");

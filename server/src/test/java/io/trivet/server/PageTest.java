@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.http.page.PageHandler;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,6 +72,14 @@ class PageTest {
         assertEquals(
                 node.send("GET", "/ui/index.html", null).body(),
                 node.send("GET", "/ui/", null).body());
+    }
+
+    @Test
+    void when_allFilesAreLoaded_then_theyHaveLessThan150Kilobytes() throws Exception {
+        int bytes = files().stream()
+                .mapToInt(file -> node.send("GET", "/ui/" + file, null).body().getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        assertTrue(bytes < 150_000, () -> bytes + " bytes");
     }
 
     private static List<String> files() throws Exception {
