@@ -57,7 +57,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has refused requests of a client that asks too much"
+          summary: "{{ $labels.instance }} has refused requests because of a limit"
           runbook: docs/troubleshooting.md#clients-get-429
       - alert: TrivetClientsDenied
         expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",status=~"401|403"}[1m])) > 0.1

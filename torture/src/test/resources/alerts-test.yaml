@@ -133,7 +133,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
-              summary: b has refused requests of a client that asks too much
+              summary: b has refused requests because of a limit
               runbook: docs/troubleshooting.md#clients-get-429
       - eval_time: 4m
         alertname: TrivetClientsDenied

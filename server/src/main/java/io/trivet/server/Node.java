@@ -117,6 +117,7 @@ public final class Node implements AutoCloseable {
         Names.cacheBriefly();
         ConfiguredFiles.check(config);
         DataFolder folder = opened(openFolder());
+        long started = scheduler.nanoTime();
         Metrics metrics = opened(new Metrics());
         metrics.addProcess(Version.current());
         ExecutorService workers = scheduler.pool("trivet-worker", config.http().workerThreads());
@@ -171,7 +172,7 @@ public final class Node implements AutoCloseable {
         TokenService tokens = new TokenService(keys, store);
         http.serve(
                 new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, tokens),
-                startMonitor(metrics, http, raft));
+                startMonitor(metrics, started, http, raft));
         ServingMonitor serving = opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves
@@ -202,9 +203,15 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private MonitorHandler startMonitor(Metrics metrics, HttpServer http, RaftService raft) {
+    private MonitorHandler startMonitor(Metrics metrics, long started, HttpServer http, RaftService raft) {
         Monitor monitor = opened(new Monitor(
-                scheduler, InstantSource.system(), config.nodeId(), metrics, http.load()::json, raft.reports()));
+                scheduler,
+                InstantSource.system(),
+                config.nodeId(),
+                metrics,
+                started,
+                http.load()::json,
+                raft.reports()));
         monitor.start();
         ExecutorService answers = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
         opened(answers::shutdown);

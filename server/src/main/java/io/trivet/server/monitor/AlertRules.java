@@ -75,7 +75,7 @@ final class AlertRules {
                     answers("429").above(0),
                     ofMinutes(2),
                     "Clients get 429",
-                    "{{ $labels.instance }} has refused requests of a client that asks too much"),
+                    "{{ $labels.instance }} has refused requests because of a limit"),
             new AlertRule(
                     "TrivetClientsDenied",
                     WARNING,

@@ -44,11 +44,19 @@ final class MemberMetrics {
         if (hasRestarted || last != null) {
             Map<String, double[]> before = hasRestarted || last == null ? Map.of() : last.metrics();
             seconds = Math.max(1, Math.min(uptime, elapsed) / 1e9);
-            measures.stream().filter(Measure::isOfGrowth).forEach(measure -> grow(measure, before, report, now));
+            measures.stream()
+                    .filter(Measure::isOfGrowth)
+                    .filter(this::coversLastReport)
+                    .forEach(measure -> grow(measure, before, report, now));
         }
         report.metrics().forEach((selector, values) -> highest.merge(selector, first(values), Math::max));
         last = report;
         time = now;
+    }
+
+    /** After a long silence it is unknown when the counters have grown, so that is no reason for an alert. */
+    private boolean coversLastReport(Measure measure) {
+        return seconds <= seconds(measure);
     }
 
     private void grow(Measure measure, Map<String, double[]> before, Report report, long now) {

@@ -2,6 +2,7 @@ package io.trivet.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.History.LeaderChange;
@@ -9,6 +10,7 @@ import io.trivet.server.monitor.History.Point;
 import io.trivet.server.raft.MemberReports;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -20,8 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks all members for their metrics every {@link #INTERVAL}, as Prometheus would. So each node has the last hour and the alerts
@@ -31,6 +37,7 @@ import java.util.stream.Stream;
 public final class Monitor implements AutoCloseable {
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
+    private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
     private static final List<Measure> MEASURES = Stream.concat(
                     AlertRules.ALL.stream().flatMap(rule -> rule.condition().measures().stream()),
                     Stream.of(Figure.values()).flatMap(figure -> figure.measures().stream()))
@@ -56,6 +63,7 @@ public final class Monitor implements AutoCloseable {
 
     /**
      * @param self the id of this node
+     * @param started when the meters began to count, by {@link Scheduler#nanoTime}
      * @param load gives this node's answer to {@code GET /v1/load}
      */
     public Monitor(
@@ -63,6 +71,7 @@ public final class Monitor implements AutoCloseable {
             InstantSource clock,
             String self,
             Metrics metrics,
+            long started,
             Supplier<ObjectNode> load,
             MemberReports cluster) {
         this.scheduler = scheduler;
@@ -72,12 +81,24 @@ public final class Monitor implements AutoCloseable {
         this.load = load;
         this.cluster = cluster;
         this.thread = scheduler.timer("trivet-monitor");
-        this.started = scheduler.nanoTime();
+        this.started = started;
     }
 
     public void start() {
-        cluster.answerWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread));
-        thread.every(INTERVAL, () -> cluster.status().thenAcceptAsync(this::collect, thread));
+        cluster.answerWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread.executor()));
+        thread.every(
+                INTERVAL,
+                () -> cluster.status()
+                        .thenComposeAsync(this::collect, thread.executor())
+                        .exceptionally(Monitor::log));
+    }
+
+    /** The thread rejects its tasks once the monitor is closed. */
+    private static @Nullable Void log(Throwable failure) {
+        if (!(Threads.unwrap(failure) instanceof RejectedExecutionException)) {
+            LOG.error("the metrics of the members were not recorded", failure);
+        }
+        return null;
     }
 
     private Report report() {
@@ -88,16 +109,28 @@ public final class Monitor implements AutoCloseable {
     }
 
     /** A member that gives no report has a gap in its figures. */
-    private void collect(ClusterStatus status) {
-        Map<String, Report> reports = new ConcurrentHashMap<>(Map.of(self, report()));
-        CompletableFuture.allOf(status.members().stream()
+    private CompletableFuture<Void> collect(ClusterStatus status) {
+        Map<String, byte[]> reports = new ConcurrentHashMap<>(Map.of(self, report().encode()));
+        return CompletableFuture.allOf(status.members().stream()
                         .filter(view ->
                                 Observation.reports(view) && !view.member().id().equals(self))
                         .map(view -> cluster.ask(view.member())
-                                .thenAcceptAsync(
-                                        bytes -> reports.put(view.member().id(), Report.decode(bytes)), thread))
+                                .thenAccept(bytes -> reports.put(view.member().id(), bytes))
+                                .exceptionally(silence -> null))
                         .toArray(CompletableFuture<?>[]::new))
-                .whenComplete((done, failure) -> thread.execute(() -> record(status, reports)));
+                .thenRunAsync(() -> record(status, decode(reports)), thread.executor());
+    }
+
+    private static Map<String, Report> decode(Map<String, byte[]> reports) {
+        Map<String, Report> decoded = new HashMap<>();
+        reports.forEach((id, bytes) -> {
+            try {
+                decoded.put(id, Report.decode(bytes));
+            } catch (IOException e) {
+                LOG.warn("this node cannot read the metrics of {}: {}", id, e.getMessage());
+            }
+        });
+        return decoded;
     }
 
     private synchronized void record(ClusterStatus status, Map<String, Report> reports) {

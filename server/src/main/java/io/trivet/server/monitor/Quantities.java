@@ -15,10 +15,7 @@ import java.util.stream.Stream;
  * which members of all releases give.
  */
 final class Quantities {
-    static final Quantity LEADERS =
-            Quantity.ofCluster("sum(trivet_raft_leading)", (now, history) -> (double) now.status().members().stream()
-                    .filter(member -> member.status().role() == Role.LEADER)
-                    .count());
+    static final Quantity LEADERS = Quantity.ofCluster("sum(trivet_raft_leading)", (now, history) -> leaders(now));
 
     static final Quantity LEADER_KNOWN = Quantity.ofMembers(
             "trivet_raft_leader_known",
@@ -66,6 +63,14 @@ final class Quantities {
                 "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(Monitor.INTERVAL)
                         + "])",
                 (now, history) -> history.leadersAfter(now.time().minus(window)).size());
+    }
+
+    /** A leader that only this node does not reach counts, as the other members name it. */
+    private static double leaders(Observation now) {
+        long answering = now.status().members().stream()
+                .filter(member -> member.status().role() == Role.LEADER)
+                .count();
+        return (double) Math.max(answering, now.status().leader() == null ? 0 : 1);
     }
 
     private static boolean isOfEarlierRelease(MemberView member) {

@@ -27,11 +27,7 @@ record Report(long uptimeMillis, Map<String, double[]> metrics, ObjectNode load)
         }
     }
 
-    static Report decode(byte[] bytes) {
-        try {
-            return JSON.readValue(bytes, Report.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    static Report decode(byte[] bytes) throws IOException {
+        return JSON.readValue(bytes, Report.class);
     }
 }

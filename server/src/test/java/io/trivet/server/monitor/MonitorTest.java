@@ -7,6 +7,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,7 @@ class MonitorTest {
                     MonitorTest.this::now,
                     id,
                     metrics,
+                    scheduler.nanoTime(),
                     () -> JsonNodeFactory.instance.objectNode().put("node", id),
                     this);
             monitor.start();
@@ -264,6 +267,31 @@ class MonitorTest {
         assertEquals(Set.of("TrivetWritesUnknown"), firing());
         scheduler.advance(ofSeconds(20));
         assertEquals(Set.of(), firing());
+    }
+
+    @Test
+    void when_memberIsReachedAgainAfterLong_then_itsOldTroubleIsNoAlert() {
+        scheduler.advance(Monitor.INTERVAL);
+        b.isDown = true;
+        b.metrics.counter("trivet.writes.unknown", "").increment();
+        scheduler.advance(ofMinutes(30));
+        b.isDown = false;
+        scheduler.advance(Monitor.INTERVAL);
+        assertEquals(Set.of(), firing());
+    }
+
+    @Test
+    void when_onlyThisNodeDoesNotReachTheLeader_then_theClusterHasOne() {
+        leader = "b";
+        b.isDown = true;
+        scheduler.advance(ofSeconds(90));
+        assertEquals(Set.of("TrivetNodeDown"), firing());
+    }
+
+    @Test
+    void when_monitorIsClosed_then_theCallersThreadReadsNoMeter() {
+        b.stop();
+        assertThrows(RejectedExecutionException.class, b.report::get);
     }
 
     @Test
