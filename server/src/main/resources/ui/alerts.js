@@ -1,10 +1,11 @@
 // What is wrong now: as a list, as a bar above the other views, in the tab's title, and for a screen reader.
 
-import { element, moment, patch } from './dom.js'
+import { button, element, moment, patch } from './dom.js'
 import { readManual } from './help.js'
 import { sentence } from './notice.js'
+import { beat } from './pulse.js'
 import { link } from './route.js'
-import { isUrgent, verdictOf } from './verdict.js'
+import { ignore, isIgnored, isUrgent, verdictOf } from './verdict.js'
 
 const bar = document.getElementById('alarm')
 const news = document.getElementById('news')
@@ -19,12 +20,19 @@ export const alertList = alerts => element('ul', { class: 'alerts panel', 'aria-
 function entry(alerts) {
   const [{ section, title }] = alerts
   const [mood, word] = alerts.some(alert => alert.severity === 'critical') ? ['bad', 'Critical']
-    : alerts.some(isUrgent) ? ['busy', 'Warning'] : ['', 'Not urgent yet']
+    : alerts.some(isUrgent) ? ['busy', 'Warning'] : ['', isIgnored(section) ? 'Ignored' : 'Not urgent yet']
+  const toggle = () => {
+    ignore(section, !isIgnored(section))
+    beat()
+  }
+  const label = isIgnored(section) ? 'Heed again' : 'Ignore'
   return element('li', { id: `alert-${section}`, class: !mood && 'quiet' },
     element('strong', null, element('span', { class: `dot ${mood}`, role: 'img', title: word }), title),
     element('div', null, alerts.map(({ summary, since }) =>
       element('p', null, summary, ' ', element('span', { class: 'hint' }, `· since ${moment(since)}`)))),
-    element('a', { href: link('help', { section }), 'aria-label': `What to do: ${title}` }, 'What to do'))
+    element('p', { class: 'buttons' },
+      element('a', { href: link('help', { section }), 'aria-label': `What to do: ${title}` }, 'What to do'),
+      mood !== 'bad' && alerts.some(alert => alert.firing) && button(label, toggle, { 'aria-label': `${label}: ${title}` })))
 }
 
 /** @param view the name of the view that is shown */

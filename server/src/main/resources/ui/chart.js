@@ -13,7 +13,7 @@ export const FIGURES = [
   { field: 'sync_seconds', name: 'Slowest 1 % of disk syncs', format: seconds, least: 0.01, none: 'no syncs', rate: 'syncs_per_second' },
   { field: 'memory_bytes', name: 'Memory in use', format: bytes, least: 1, room: 1.4 },
   { field: 'free_bytes', name: 'Free disk space', format: bytes, least: 1, worst: 'lowest' },
-  { field: 'behind_seconds', name: 'Behind the leader', format: seconds, least: 1 },
+  { field: 'behind_seconds', name: 'How far behind', format: seconds, least: 1 },
 ]
 
 /** The top of a scale that holds the figure of all members: a round number in its unit. */

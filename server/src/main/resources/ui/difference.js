@@ -3,11 +3,11 @@
 import { fromBytes } from './bytes.js'
 import { element, size } from './dom.js'
 import { sideBySide } from './lines.js'
+import { note } from './notice.js'
 import { jsonOf, oneOf, valueOf } from './value.js'
 
 const lineEnds = text => [/\r\n/.test(text) && 'CRLF', /(?<!\r)\n/.test(text) && 'LF'].filter(Boolean)
 const has = pattern => ({ text }) => (pattern.test(text) ? 'yes' : 'no')
-const note = text => element('p', { class: 'notice' }, text)
 
 export const isSame = (a, b) => a && b && fromBytes(a.bytes()) === fromBytes(b.bytes())
 

@@ -106,5 +106,5 @@ export function time(iso) {
   return element(
     'time',
     { datetime: iso, title: then.toLocaleString() },
-    isToday ? then.toLocaleTimeString() : then.toLocaleDateString())
+    isToday ? clock(then, true) : then.toLocaleDateString())
 }

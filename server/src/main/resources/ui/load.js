@@ -3,6 +3,7 @@
 import { get, token } from './api.js'
 import { fromJson, fromText } from './bytes.js'
 import { element, moment, nameOf, patch, rounded, seconds } from './dom.js'
+import { hint } from './notice.js'
 import { seldom, state } from './pulse.js'
 import { link } from './route.js'
 
@@ -59,7 +60,6 @@ export function loadPart() {
   }
 }
 
-const hint = (...text) => element('p', { class: 'hint' }, text)
 const caption = (title, text) => element('section', { class: 'caption' }, element('h2', null, title), hint(text))
 const clientOf = ({ address, token_name: name }) => element('span', null, name && [nameOf(fromText(name)), ' at '], address)
 

@@ -3,7 +3,7 @@
 import { request, token } from './api.js'
 import { encode, fromJson, fromText, toText } from './bytes.js'
 import { button, duration, element, nameOf, number, patch, time, update } from './dom.js'
-import { failure, loading } from './notice.js'
+import { failure, hint, loading, note } from './notice.js'
 import { state } from './pulse.js'
 import { link, linkToKey } from './route.js'
 
@@ -60,9 +60,6 @@ export function locksView() {
     },
   }
 }
-
-const note = (...text) => element('p', { class: 'notice' }, text)
-const hint = (...text) => element('p', { class: 'hint' }, text)
 
 const old = () => element('p', { class: 'notice failure', role: 'status' },
   'This list may be old: this node has no leader, or is behind. Without a leader no lock is granted, and none ends.')

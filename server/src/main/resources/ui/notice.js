@@ -8,6 +8,9 @@ import { askForToken } from './sign-in.js'
 
 export const loading = () => element('p', { class: 'loading' }, 'Loading…')
 
+export const note = (...text) => element('p', { class: 'notice' }, text)
+export const hint = (...text) => element('p', { class: 'hint' }, text)
+
 /** Something that failed, with what to do about it. */
 export function failure(problem) {
   const notice = element('div', { class: 'notice failure', role: 'alert' },

@@ -191,6 +191,37 @@ class BrowserTest {
         browser.checkScreens("charts");
     }
 
+    @Test
+    void when_clusterIsInSomeState_then_theVerdictSaysWhatWorks() {
+        browser.open(node.uri("/ui/"));
+        assertEquals("""
+                good: Reads and writes are possible, and will go on if one node fails.
+                busy: Reads and writes are possible, but will stop if a fails.
+                busy: b does not reach the leader, a. Either that has just failed, or only the network between the two.
+                bad: Writes are not possible until the nodes have elected a leader. That usually takes a few seconds.
+                bad: Writes of new data are refused until there is space. Reads and deletions work.
+                busy: It has a leader, but requests may fail. It will go on if one node fails.
+                busy: Reads and writes are possible, and will go on if one node fails.
+                good: Reads and writes are possible, and will go on if one node fails.""", browser.run("""
+                return import('./verdict.js').then(({ verdictOf, ignore }) => {
+                  const [a, b, c] = ['a', 'b', 'c'].map(id => ({ id, role: 'follower', votes: true }))
+                  const gone = { role: 'unreachable' }
+                  const warning = section => ({ alerts: [{ severity: 'warning', firing: true, section }] })
+                  ignore('known', true)
+                  return [
+                    {},
+                    { members: [a, { ...c, ...gone, votes: false }] },
+                    { members: [{ ...a, ...gone }, b, c] },
+                    { leader: null },
+                    { members: [a, b, { ...c, role: 'learner', votes: false, shortage: 'full' }] },
+                    { alerts: [{ name: 'TrivetAuditFails', severity: 'critical' }] },
+                    warning('new'),
+                    warning('known'),
+                  ].map(state => verdictOf({ node: 'b', leader: 'a', members: [a, b, c], alerts: [], ...state }))
+                    .map(({ mood, text }) => `${mood}: ${text}`).join('\\n')
+                })"""));
+    }
+
     private static JsonNode history() throws Exception {
         return JSON.readTree(node.send("GET", "/v1/cluster/history", null).body());
     }
@@ -198,8 +229,9 @@ class BrowserTest {
     @Test
     void when_memberStops_then_thePageSaysWhatToDo_andShowsTheLoadToOperatorsOnly() throws Exception {
         String root = "a-secret-of-32-characters-or-more";
-        try (TestCluster cluster =
-                new TestCluster(Files.createDirectory(folder.resolve("cluster")), root, "http.slow_request=1ms")) {
+        try (TestCluster cluster = new TestCluster(Files.createDirectory(folder.resolve("cluster")), root)) {
+            cluster.stop(1); // only n1 lists slow requests, or those of the page would push the others out
+            cluster.restart(1, List.of("http.slow_request=1ms"));
             String allow = "{\"name\":\"<img src=c>\",\"allow\":[{\"access\":\"write\",\"prefix\":\"\"}]}";
             String made = cluster.ask(0, "POST", "/v1/auth/tokens", allow, "Authorization", "Bearer " + root)
                     .text();
@@ -209,28 +241,18 @@ class BrowserTest {
             browser.click("Sign in");
             browser.see("There are no keys yet.");
             Eventually.holds(
-                    () -> { // a node lists no rare client, and keeps only ten slow requests a second
-                        for (int i = 0; i < 10; i++) {
-                            cluster.ask(
-                                    0, "PUT", "/v1/kv/%3Cimg%20src=p%3E/a", "v", "Authorization", "Bearer " + writer);
-                        }
-                        String load = cluster.ask(0, "GET", "/v1/load", "", "Authorization", "Bearer " + root)
+                    () -> { // n1 reports to n0 every 10 s
+                        cluster.ask(1, "PUT", "/v1/kv/%3Cimg%20src=p%3E/a", "v", "Authorization", "Bearer " + writer);
+                        String load = cluster.ask(0, "GET", "/v1/cluster/load", "", "Authorization", "Bearer " + root)
                                 .text();
                         return load.contains("\"<img src=p>/\"") && load.contains("\"<img src=p>/a\"");
                     });
             browser.click("Cluster");
             browser.see("will go on if one node fails");
-            browser.see("<img src=c> at 127.0.0.1 · on n0");
-            browser.see("<img src=p>/ · on n0");
+            browser.see("<img src=c> at 127.0.0.1 · on n1");
+            browser.see("<img src=p>/ · on n1");
             browser.see("PUT /v1/kv/<img src=p>/a");
             assertEquals("0", browser.run("return document.querySelectorAll('main img').length"));
-
-            Eventually.holds(() ->
-                    JSON.readTree(cluster.ask(0, "GET", "/v1/cluster/load", "", "Authorization", "Bearer " + root)
-                                            .text())
-                                    .path("nodes")
-                                    .size()
-                            == 3); // the other members have reported, 10 s after the start
 
             int follower = browser.run("return connection.textContent").equals("n1 leads") ? 2 : 1;
             cluster.stop(follower);
@@ -240,7 +262,8 @@ class BrowserTest {
             browser.click("What to do");
             browser.see("its process does not run");
             browser.see("needs attention. A node is unreachable.");
-            assertEquals("⚠ A node is unreachable · Help · Trivet", browser.run("return document.title"));
+            Eventually.holds(
+                    () -> browser.run("return document.title").equals("⚠ A node is unreachable · Help · Trivet"));
 
             browser.click("Tokens");
             browser.click("Sign out");

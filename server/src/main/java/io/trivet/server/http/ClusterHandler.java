@@ -70,7 +70,7 @@ final class ClusterHandler {
         return body;
     }
 
-    private static void member(ObjectNode node, MemberView view, @Nullable Duration behind) {
+    private void member(ObjectNode node, MemberView view, @Nullable Duration behind) {
         MemberStatus status = view.status();
         node.put("id", view.member().id())
                 .put("raft", view.member().raft().toString())
@@ -90,6 +90,7 @@ final class ClusterHandler {
                     .put("level", status.level());
         }
         node.put("behind_seconds", behind == null ? null : BigDecimal.valueOf(behind.toMillis(), 3));
+        node.put("votes", cluster.hasVote(view.member()));
         if (view.observer()) {
             node.put(OBSERVER, true);
         }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists of records and of locks. Thread-safe. They are made on threads of their own, so that a long list does not delay reads of
- * single keys. Each page reads the store only briefly, so that it does not delay the installation of a snapshot either.
+ * single keys. Each page reads the store only briefly, so that it does not delay the installation of a snapshot either; a list of locks may, for a second.
  * Futures fail with {@link FailureException}.
  */
 public final class ListService implements AutoCloseable {
