@@ -161,6 +161,25 @@ class RequestLoadTest {
         assertEquals(5, load.at("/prefixes/0/requests_per_second").doubleValue(), 1.5, load::toString);
     }
 
+    @Test
+    void when_aClientIsRefused_then_theLoadNamesIt(@TempDir Path own) throws Exception {
+        try (TestNode limited = new TestNode(own, "limits.rate=5")) {
+            limited.awaitReady();
+            assertEquals(
+                    "[]",
+                    JSON.readTree(limited.send("GET", "/v1/load", null).body())
+                            .path("refused_clients")
+                            .toString());
+            for (int refused = 0; refused < 20; ) {
+                refused +=
+                        limited.send("GET", "/v1/kv/a?consistency=stale", null).statusCode() == 429 ? 1 : 0;
+            }
+            Eventually.holds(() -> limited.send("GET", "/v1/load", null)
+                    .body()
+                    .contains("\"refused_clients\":[{\"address\":\"127.0.0.1\""));
+        }
+    }
+
     @Tag("full")
     @Test
     void when_thereIsNoMajority_then_theLineNamesTheLeader() throws Exception {

@@ -364,6 +364,9 @@ final class Dispatcher implements HttpHandler {
         inFlight.decrementAndGet();
         int status = status(exchange, exchange.getStatusCode());
         metrics.answered(route, method, status, nanos);
+        if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {
+            load.countRefusal(exchange.getAttachment(CALLER), status);
+        }
         if (!route.equals(NO_ROUTE)) {
             load.ended(exchange, exchange.getAttachment(CALLER), route, rawPath(exchange), status, nanos);
         }

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ public final class RequestLoad {
     private final long slowNanos;
     private final SlowRequests slow;
     private final RequestCounts counts;
+    private final RequestCounts refusals;
 
     public RequestLoad(Scheduler scheduler, NodeConfig config) {
         this.scheduler = scheduler;
@@ -38,6 +40,7 @@ public final class RequestLoad {
         this.slowNanos = config.http().slowRequest().toNanos();
         this.slow = new SlowRequests(scheduler);
         this.counts = new RequestCounts(scheduler);
+        this.refusals = new RequestCounts(scheduler);
     }
 
     /** Must be called first, if at all. */
@@ -87,6 +90,13 @@ public final class RequestLoad {
         }
     }
 
+    /** A request was answered, perhaps before its route was known. Counts its client if it was refused. */
+    public void countRefusal(Caller caller, int status) {
+        if (status == 401 || status == 403 || status == 429 || status == 503 || status == 507) {
+            refusals.count(caller, List::of);
+        }
+    }
+
     private static Map<String, Long> waits(TimedRequest thread) {
         Map<String, Long> millis = new LinkedHashMap<>();
         thread.waits().entrySet().stream()
@@ -102,20 +112,11 @@ public final class RequestLoad {
         return CompletableFuture.completedFuture(Response.json(200, Map.of(), json()));
     }
 
-    /** The clients and the prefixes with the most requests, and the last slow requests. */
+    /** The clients and the prefixes with the most requests, the clients that are refused most, and the last slow requests. */
     public ObjectNode json() {
         ObjectNode body = Json.object().put("node", nodeId);
-        ArrayNode clients = body.putArray("clients");
-        counts.clients().stream()
-                .filter(rate -> rate.perSecond() >= LEAST_SHOWN)
-                .forEach(rate -> {
-                    ObjectNode client =
-                            clients.addObject().put("address", rate.item().address());
-                    if (!rate.item().token().isEmpty()) {
-                        client.put("token_name", rate.item().token());
-                    }
-                    client.put("requests_per_second", rounded(rate.perSecond()));
-                });
+        addClients(body.putArray("clients"), counts);
+        addClients(body.putArray("refused_clients"), refusals);
         ArrayNode prefixes = body.putArray("prefixes");
         counts.prefixes().stream()
                 .filter(rate -> rate.perSecond() >= LEAST_SHOWN)
@@ -127,6 +128,19 @@ public final class RequestLoad {
         body.putArray("slow_requests")
                 .addAll(slow.last().stream().map(SlowRequest::json).toList());
         return body;
+    }
+
+    private static void addClients(ArrayNode clients, RequestCounts counts) {
+        counts.clients().stream()
+                .filter(rate -> rate.perSecond() >= LEAST_SHOWN)
+                .forEach(rate -> {
+                    ObjectNode client =
+                            clients.addObject().put("address", rate.item().address());
+                    if (!rate.item().token().isEmpty()) {
+                        client.put("token_name", rate.item().token());
+                    }
+                    client.put("requests_per_second", rounded(rate.perSecond()));
+                });
     }
 
     private static double rounded(double perSecond) {
