@@ -46,7 +46,7 @@ groups:
           summary: "{{ $labels.member }} may lack more than 10 seconds of writes"
           runbook: docs/troubleshooting.md#a-member-is-behind
       - alert: TrivetClientsRefused
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",status="503"}[1m])) > 0
+        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",route!~"none",status="503"}[1m])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -70,7 +70,7 @@ groups:
         expr: rate(trivet_writes_unknown_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Clients of {{ $labels.instance }} get 504 for writes"
+          summary: "Clients of {{ $labels.instance }} have got 504 for writes in the last five minutes"
           runbook: docs/troubleshooting.md#clients-get-504
       - alert: TrivetDiskSlow
         expr: histogram_quantile(0.99, rate(trivet_log_append_seconds_bucket[5m])) > 0.1
@@ -129,4 +129,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          runbook: docs/troubleshooting.md#a-certificate-ends
+      - alert: TrivetCertificateExpired
+        expr: trivet_tls_certificate_expiry_timestamp_seconds - time() < 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} has expired, so new connections fail"
           runbook: docs/troubleshooting.md#a-certificate-ends

@@ -36,6 +36,22 @@ tests:
       - {eval_time: 70m, alertname: TrivetBackupMissing}
       - {eval_time: 6h, alertname: TrivetBackupMissing}
       - {eval_time: 6h, alertname: TrivetCertificateExpires}
+      - {eval_time: 6h, alertname: TrivetCertificateExpired}
+
+  - name: a certificate that has ended
+    interval: 1m
+    input_series:
+      - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="a", listener="http"}
+        values: 90x5
+    alert_rule_test:
+      - {eval_time: 1m, alertname: TrivetCertificateExpired}
+      - eval_time: 2m
+        alertname: TrivetCertificateExpired
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, listener: http}
+            exp_annotations:
+              summary: The http certificate of a has expired, so new connections fail
+              runbook: docs/troubleshooting.md#a-certificate-ends
 
   - name: no backup is saved any more
     interval: 1m
@@ -210,7 +226,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
-              summary: Clients of b get 504 for writes
+              summary: Clients of b have got 504 for writes in the last five minutes
               runbook: docs/troubleshooting.md#clients-get-504
       - eval_time: 10m
         alertname: TrivetDiskSlow

@@ -45,7 +45,7 @@ record AlertRule(
 
     private static String time(Duration left) {
         return left.toHours() >= 48
-                ? left.toDays() + " days"
+                ? left.plusHours(12).toDays() + " days"
                 : left.toMinutes() >= 120 ? left.toHours() + " hours" : left.toMinutes() + " min";
     }
 }

@@ -16,8 +16,12 @@ import java.util.List;
 /** All alerts. Nodes evaluate this table, and {@code AlertsFileTest} writes {@code conf/alerts.yaml} from it. */
 final class AlertRules {
     private static final String SPACE = "Space is short";
+    private static final String CERTIFICATE = "A certificate ends";
     private static final String SLOW = "Everything is slow";
     private static final String AUDIT = "The audit log fails";
+
+    /** A node that starts refuses all requests before it looks for their route, those of the web page too. */
+    private static final Selector ROUTED = Selectors.OF_CLIENTS.whereNot("route", "none");
 
     static final List<AlertRule> ALL = List.of(
             new AlertRule(
@@ -65,21 +69,21 @@ final class AlertRules {
             new AlertRule(
                     "TrivetClientsRefused",
                     WARNING,
-                    answers("503").above(0),
+                    answers(ROUTED, "503").above(0),
                     ofMinutes(2),
                     "Clients get 503",
                     "{{ $labels.instance }} has refused requests because it could not serve them"),
             new AlertRule(
                     "TrivetClientsThrottled",
                     WARNING,
-                    answers("429").above(0),
+                    answers(Selectors.OF_CLIENTS, "429").above(0),
                     ofMinutes(2),
                     "Clients get 429",
                     "{{ $labels.instance }} has refused requests because of a limit"),
             new AlertRule(
                     "TrivetClientsDenied",
                     WARNING,
-                    answers("401|403").above(0.1),
+                    answers(Selectors.OF_CLIENTS, "401|403").above(0.1),
                     ofMinutes(2),
                     "Clients get 401 or 403",
                     "{{ $labels.instance }} has refused requests whose token is missing, invalid or does not allow them"),
@@ -90,7 +94,7 @@ final class AlertRules {
                             .above(0),
                     ZERO,
                     "Clients get 504",
-                    "Clients of {{ $labels.instance }} get 504 for writes"),
+                    "Clients of {{ $labels.instance }} have got 504 for writes in the last five minutes"),
             new AlertRule(
                     "TrivetDiskSlow",
                     WARNING,
@@ -158,8 +162,15 @@ final class AlertRules {
                     WARNING,
                     Quantities.CERTIFICATE_LIFE.below(ofDays(10).toSeconds()),
                     ofHours(1),
-                    "A certificate ends",
-                    "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"));
+                    CERTIFICATE,
+                    "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"),
+            new AlertRule(
+                    "TrivetCertificateExpired",
+                    CRITICAL,
+                    Quantities.CERTIFICATE_LIFE.below(0),
+                    ZERO,
+                    CERTIFICATE,
+                    "The {{ $labels.listener }} certificate of {{ $labels.instance }} has expired, so new connections fail"));
 
     private AlertRules() {}
 
@@ -172,7 +183,7 @@ final class AlertRules {
     }
 
     /** Answers a second with these statuses. */
-    private static Quantity answers(String statuses) {
-        return over(ofMinutes(1), Kind.FREQUENCY, Selectors.OF_CLIENTS.where("status", statuses));
+    private static Quantity answers(Selector requests, String statuses) {
+        return over(ofMinutes(1), Kind.FREQUENCY, requests.where("status", statuses));
     }
 }

@@ -41,6 +41,7 @@ public final class Monitor implements AutoCloseable {
     private static final List<Measure> MEASURES = Stream.concat(
                     AlertRules.ALL.stream().flatMap(rule -> rule.condition().measures().stream()),
                     Stream.of(Figure.values()).flatMap(figure -> figure.measures().stream()))
+            .distinct()
             .toList();
 
     private final Scheduler scheduler;

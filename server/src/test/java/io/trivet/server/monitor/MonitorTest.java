@@ -319,6 +319,7 @@ class MonitorTest {
         }
         leader = null;
         c.stop();
+        a.gauge("trivet.tls.certificate.expiry.timestamp.seconds", (double) now().getEpochSecond(), "listener", "http");
         b.lag = 200_000;
         b.shortage = "its disk is full";
         b.gauge("trivet.audit.failing", 1);
@@ -334,9 +335,8 @@ class MonitorTest {
         }
         assertEquals(
                 AlertRules.ALL.stream().map(AlertRule::name).collect(Collectors.toCollection(TreeSet::new)), firing());
-        assertEquals(
-                "The raft certificate of b expires in 3 days",
-                alert("TrivetCertificateExpires").summary());
+        assertTrue(
+                alerts().stream().map(Alert::summary).anyMatch("The raft certificate of b expires in 4 days"::equals));
         assertEquals(
                 "b has 1024 MiB free for its data",
                 alert("TrivetDiskNearlyFull").summary());
