@@ -14,8 +14,15 @@ let told = []
 const distinct = (alerts, field) => [...new Set(alerts.map(alert => alert[field]))]
 const keyOf = alert => `${alert.name} ${alert.member}`
 
-export const alertList = alerts => element('ul', { class: 'alerts panel', 'aria-label': 'What is wrong' },
-  distinct([...alerts.filter(isUrgent), ...alerts], 'section').map(section => entry(alerts.filter(alert => alert.section === section))))
+/** A member is behind anyway while it or the leader is gone, so that is listed only once it has lasted. */
+const isEcho = (alert, all) => alert.name === 'TrivetMemberBehind' && !alert.firing
+  && all.some(({ severity, member = alert.member }) => severity === 'critical' && member === alert.member)
+
+export function alertList(all) {
+  const alerts = all.filter(alert => !isEcho(alert, all))
+  return element('ul', { class: 'alerts panel', 'aria-label': 'What is wrong' },
+    distinct([...alerts.filter(isUrgent), ...alerts], 'section').map(section => entry(alerts.filter(alert => alert.section === section))))
+}
 
 function entry(alerts) {
   const [{ section, title }] = alerts
@@ -29,7 +36,7 @@ function entry(alerts) {
   return element('li', { id: `alert-${section}`, class: !mood && 'quiet' },
     element('strong', null, element('span', { class: `dot ${mood}`, role: 'img', title: word }), title),
     element('div', null, alerts.map(({ summary, since }) =>
-      element('p', null, summary, ' ', element('span', { class: 'hint' }, `· since ${moment(since)}`)))),
+      element('p', null, summary, ' ', element('span', { class: 'hint' }, `· since ${moment(since, true)}`)))),
     element('p', { class: 'buttons' },
       element('a', { href: link('help', { section }), 'aria-label': `What to do: ${title}` }, 'What to do'),
       mood !== 'bad' && alerts.some(alert => alert.firing) && button(label, toggle, { 'aria-label': `${label}: ${title}` })))
@@ -51,6 +58,6 @@ export function showAlarm({ cluster, problem }, view) {
   ] : [])
   const fresh = urgent.filter(alert => !told.includes(keyOf(alert)))
   if (fresh.length) news.textContent = fresh.map(alert => `${alert.title}: ${alert.summary}.`).join(' ')
-  else if (told.length && !urgent.length) news.textContent = 'The alerts have ended.'
+  else if (told.length > urgent.length) news.textContent = urgent.length ? '' : 'No alert is urgent any more.'
   told = urgent.map(keyOf)
 }

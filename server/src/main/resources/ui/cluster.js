@@ -2,10 +2,12 @@
 
 import { alertList } from './alerts.js'
 import { chartsPart, pageOf } from './charts.js'
-import { element, moment, number, patch, update } from './dom.js'
+import { button, element, moment, number, patch, update } from './dom.js'
 import { loadPart } from './load.js'
 import { failure, loading, sentence } from './notice.js'
 import { state } from './pulse.js'
+import { link } from './route.js'
+import { askForToken } from './sign-in.js'
 import { verdictOf } from './verdict.js'
 
 export function clusterView() {
@@ -18,7 +20,7 @@ export function clusterView() {
   const known = element('div', { hidden: true }, alerts, charts.element, load.element, facts)
 
   function show({ cluster, problem }) {
-    if (cluster || problem) update(refusal, problem && (!cluster || problem.status === 401) ? failure(problem) : [])
+    if (cluster || problem) update(refusal, problem && (!cluster || problem.status === 401) ? refused(problem) : [])
     if (!cluster) return
     known.hidden = false
     known.className = problem ? 'is-old' : ''
@@ -39,6 +41,13 @@ export function clusterView() {
     close: charts.close,
   }
 }
+
+/** Without a leader, a node that has just started may not know the token yet. */
+const refused = problem => (problem.code !== 'no_leader' ? failure(problem) : element('div', { class: 'notice failure', role: 'alert' },
+  element('strong', null, problem.title),
+  element('p', null, 'So this node cannot check your token. The root token works without a leader.'),
+  element('div', { class: 'buttons' },
+    element('a', { href: link('help', { section: 'there-is-no-leader' }) }, 'What to do'), button('Enter a token', askForToken))))
 
 function lost({ cluster, problem, time }) {
   const others = cluster.members.filter(member => member.id !== cluster.node)

@@ -8,6 +8,7 @@ import { seldom, state } from './pulse.js'
 import { link } from './route.js'
 
 const MOST = 10
+const FULL_BAR = 10 // requests a second at least, or the page itself would fill it on an idle cluster
 const OLD_MILLIS = 25_000
 const WAITS = {
   disk: 'the disk', majority: 'the other nodes', leader: 'the leader', barrier: 'the leader to confirm the read', store: 'the store', client: 'the client',
@@ -45,7 +46,10 @@ export function loadPart() {
     patch(content,
       caption('Who makes the load', failed ? `No new figures: ${failed.message}`
         : `Requests a second in the last minute${missing.length ? `, without ${missing.join(', ')}` : ''}.`),
-      element('div', { class: 'load' }, ranking('Clients', live, 'clients', clientOf), ranking('Prefixes of keys', live, 'prefixes', keysOf)),
+      element('div', { class: 'load' },
+        ranking('Clients', live, 'clients', clientOf),
+        ranking('Prefixes of keys', live, 'prefixes', keysOf),
+        live.some(node => node.refused_clients.length) && ranking('Clients that are refused', live, 'refused_clients', clientOf)),
       caption('The last slow requests',
         slow.length ? element('a', { href: link('help', { section: 'everything-is-slow' }) }, 'What to do if everything is slow') : 'There are none.'),
       slow.length ? element('ol', { class: 'slow panel' }, slow.map(slowRequest)) : '')
@@ -86,7 +90,7 @@ function ranking(title, live, field, labelOf) {
         ` · on ${asked.length > 3 && asked.length === live.length ? `${asked.length} nodes` : asked.join(', ')}`)),
       element('b', null, rounded(rate)),
       element('svg', { viewBox: '0 0 1 1', preserveAspectRatio: 'none', 'aria-hidden': 'true' },
-        element('path', { d: `M0 0H${rate / top[0].rate || 0}V1H0` })))))
+        element('path', { d: `M0 0H${rate / Math.max(top[0].rate, FULL_BAR)}V1H0` })))))
     : hint('There are hardly any requests.'))
 }
 

@@ -26,7 +26,7 @@ let view
 
 function show() {
   const { view: name, parameters } = current()
-  const known = Object.hasOwn(VIEWS, name) ? name : 'keys'
+  const known = Object.hasOwn(VIEWS, name) ? name : 'cluster'
   if (known !== shown) {
     view?.close?.()
     view = VIEWS[known]()

@@ -18,7 +18,7 @@ export function current() {
     const [, name, value] = /^([^=]*)=?(.*)$/s.exec(pair)
     parameters[name] = decode(value)
   }
-  return { view: view || 'keys', parameters }
+  return { view: view || 'cluster', parameters }
 }
 
 /** The folder in which a key is listed. */

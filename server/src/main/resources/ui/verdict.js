@@ -3,7 +3,7 @@
 const IGNORED = 'trivet-ignored '
 
 /** Alerts that mean that requests fail, although there is a leader. */
-const FAILING = ['TrivetAuditFails', 'TrivetStoreStopsWrites', 'TrivetWritesUnknown', 'TrivetClientsRefused']
+const FAILING = ['TrivetAuditFails', 'TrivetCertificateExpired', 'TrivetStoreStopsWrites', 'TrivetWritesUnknown', 'TrivetClientsRefused']
 
 /** A warning that is known, such as that of a cluster with daily backups, would hide the next one. This browser remembers it. */
 export const isIgnored = section => localStorage.getItem(IGNORED + section) !== null

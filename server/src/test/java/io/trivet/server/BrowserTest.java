@@ -53,6 +53,7 @@ class BrowserTest {
     void when_valueIsChanged_then_theStoreHasIt() {
         put("config/db", "primary=db1");
         browser.open(node.uri("/"));
+        browser.click("Keys");
         browser.click("config/");
         browser.click("db");
         browser.see("primary=db1");
@@ -169,6 +170,8 @@ class BrowserTest {
         browser.see("Connection lost");
         node.start();
         browser.see("solo leads");
+        browser.run("window.fetch = () => new Promise(() => {})"); // as if the node were frozen
+        browser.see("This node does not answer in time");
     }
 
     @Test
@@ -236,7 +239,7 @@ class BrowserTest {
             String made = cluster.ask(0, "POST", "/v1/auth/tokens", allow, "Authorization", "Bearer " + root)
                     .text();
             String writer = JSON.readTree(made).path("token").asText();
-            browser.open(URI.create(TestTls.SCHEME + "://127.0.0.1:" + cluster.port(0) + "/ui/"));
+            browser.open(URI.create(TestTls.SCHEME + "://127.0.0.1:" + cluster.port(0) + "/ui/#keys"));
             browser.type("Token", root);
             browser.click("Sign in");
             browser.see("There are no keys yet.");
@@ -279,7 +282,7 @@ class BrowserTest {
         String secret = "a-secret-of-32-characters-or-more";
         try (TestNode locked = new TestNode(folder.resolve("locked"), "auth.root_token=" + secret)) {
             locked.awaitReady();
-            browser.open(locked.uri("/"));
+            browser.open(locked.uri("/ui/#keys"));
             browser.see("A token is needed");
             browser.type("Token", secret);
             browser.click("Sign in");
