@@ -16,8 +16,11 @@ import java.util.function.Function;
  * 40 KB for each member. Not thread-safe.
  */
 public final class History {
+    /** The time between two points. */
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
+
     static final Duration LENGTH = Duration.ofHours(1);
-    private static final long MOST = LENGTH.dividedBy(Monitor.INTERVAL);
+    private static final long MOST = LENGTH.dividedBy(INTERVAL);
     private static final List<Figure> FIGURES = List.of(Figure.values());
 
     private final Deque<Point> points = new ArrayDeque<>();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberMetrics {
     /** A gauge outlasts two reports that do not come, so that its alert does not begin anew. */
-    private static final long STALE_NANOS = Monitor.INTERVAL.multipliedBy(3).toNanos();
+    private static final long STALE_NANOS = History.INTERVAL.multipliedBy(3).toNanos();
 
     private static final double[] NOTHING = {};
 

@@ -30,13 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all members for their metrics every {@link #INTERVAL}, as Prometheus would. So each node has the last hour and the alerts
+ * Asks all members for their metrics every {@link History#INTERVAL}, as Prometheus would. So each node has the last hour and the alerts
  * of the whole cluster, also of a member that is down now, and a request for them costs the other members nothing. All of it is
  * in memory only. Thread-safe; meters are read on a thread of its own, and no method blocks for long.
  */
 public final class Monitor implements AutoCloseable {
-    public static final Duration INTERVAL = Duration.ofSeconds(10);
-
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
     private static final List<Measure> MEASURES = Stream.concat(
                     AlertRules.ALL.stream().flatMap(rule -> rule.condition().measures().stream()),
@@ -88,7 +86,7 @@ public final class Monitor implements AutoCloseable {
     public void start() {
         cluster.answerWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread.executor()));
         thread.every(
-                INTERVAL,
+                History.INTERVAL,
                 () -> cluster.status()
                         .thenComposeAsync(this::collect, thread.executor())
                         .exceptionally(Monitor::log));

@@ -60,7 +60,7 @@ final class Quantities {
     /** A term has one leader at most. */
     static Quantity leaderChanges(Duration window) {
         return Quantity.ofCluster(
-                "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(Monitor.INTERVAL)
+                "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(History.INTERVAL)
                         + "])",
                 (now, history) -> history.leadersAfter(now.time().minus(window)).size());
     }

@@ -161,7 +161,7 @@ class MonitorTest {
     }
 
     private Figures nextFigures(PlayedMember member) {
-        scheduler.advance(Monitor.INTERVAL);
+        scheduler.advance(History.INTERVAL);
         return points().get(points().size() - 1).members().get(member.id);
     }
 
@@ -271,12 +271,12 @@ class MonitorTest {
 
     @Test
     void when_memberIsReachedAgainAfterLong_then_itsOldTroubleIsNoAlert() {
-        scheduler.advance(Monitor.INTERVAL);
+        scheduler.advance(History.INTERVAL);
         b.isDown = true;
         b.metrics.counter("trivet.writes.unknown", "").increment();
         scheduler.advance(ofMinutes(30));
         b.isDown = false;
-        scheduler.advance(Monitor.INTERVAL);
+        scheduler.advance(History.INTERVAL);
         assertEquals(Set.of(), firing());
     }
 
@@ -315,7 +315,7 @@ class MonitorTest {
         for (String next : List.of("b", "c", "b", "c")) {
             leader = next;
             term++;
-            scheduler.advance(Monitor.INTERVAL);
+            scheduler.advance(History.INTERVAL);
         }
         leader = null;
         c.stop();
@@ -331,7 +331,7 @@ class MonitorTest {
             List.of(401, 429, 503).forEach(status -> b.answer(2, "GET", "/get", status, ofMillis(1)));
             b.metrics.counter("trivet.writes.unknown", "").increment();
             b.metrics.timer("trivet.log.append", "").record(ofMillis(300));
-            scheduler.advance(Monitor.INTERVAL);
+            scheduler.advance(History.INTERVAL);
         }
         assertEquals(
                 AlertRules.ALL.stream().map(AlertRule::name).collect(Collectors.toCollection(TreeSet::new)), firing());

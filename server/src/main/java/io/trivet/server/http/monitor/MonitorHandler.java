@@ -8,6 +8,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.monitor.Alert;
 import io.trivet.server.monitor.Figure;
+import io.trivet.server.monitor.History;
 import io.trivet.server.monitor.History.Figures;
 import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -66,7 +67,7 @@ public final class MonitorHandler {
         ObjectNode body = Json.object()
                 .put("node", nodeId)
                 .put("now", past.now().toEpochMilli())
-                .put("interval_seconds", Monitor.INTERVAL.toSeconds());
+                .put("interval_seconds", History.INTERVAL.toSeconds());
         ArrayNode times = body.putArray("times");
         past.points().forEach(point -> times.add(point.time().toEpochMilli()));
         ArrayNode leaders = body.putArray("leaders");
