@@ -8,6 +8,8 @@ import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -48,11 +50,14 @@ final class Quantities {
             .needing(LAST_BACKUP);
 
     private static final String CERTIFICATE = "trivet.tls.certificate.expiry.timestamp.seconds";
-    private static final List<String> LISTENERS = List.of("http", "raft");
+
+    /** By the name of the listener. */
+    private static final SortedMap<String, Measure> EXPIRIES =
+            new TreeMap<>(Map.of("http", certificateExpiry("http"), "raft", certificateExpiry("raft")));
 
     static final Quantity CERTIFICATE_LIFE = new Quantity(
             Selector.of(CERTIFICATE).promql("") + " - time()",
-            LISTENERS.stream().map(Quantities::certificateExpiry).toList(),
+            List.copyOf(EXPIRIES.values()),
             (now, history) -> now.status().members().stream().flatMap(member -> certificateLives(now, member)));
 
     private Quantities() {}
@@ -95,10 +100,10 @@ final class Quantities {
     }
 
     private static Stream<Sample> certificateLives(Observation now, MemberView member) {
-        return LISTENERS.stream()
-                .map(listener -> new Sample(
-                        Map.of(Quantity.MEMBER, member.member().id(), "listener", listener),
-                        certificateExpiry(listener).of(now.metrics(member), now.nanoTime())
+        return EXPIRIES.entrySet().stream()
+                .map(expiry -> new Sample(
+                        Map.of(Quantity.MEMBER, member.member().id(), "listener", expiry.getKey()),
+                        expiry.getValue().of(now.metrics(member), now.nanoTime())
                                 - now.time().getEpochSecond()));
     }
 }
