@@ -16,14 +16,14 @@
   </licenses>
 
   <modules>
-    <module>testing</module>
+    <module>tests/support</module>
     <module>client</module>
     <module>etcd</module>
     <module>statemachine</module>
     <module>server</module>
     <module>cli</module>
-    <module>torture</module>
-    <module>simulation</module>
+    <module>tests/torture</module>
+    <module>tests/simulation</module>
   </modules>
 
   <properties>
@@ -137,7 +137,7 @@
       </dependency>
       <dependency>
         <groupId>io.trivet</groupId>
-        <artifactId>trivet-testing</artifactId>
+        <artifactId>trivet-test-support</artifactId>
         <version>${project.version}</version>
         <scope>test</scope>
       </dependency>
@@ -404,7 +404,7 @@
           <version>3.6.1</version>
           <configuration>
             <systemPropertyVariables>
-              <!-- For MavenBuild in testing. Surefire cannot pass on a number without a word beside it. -->
+              <!-- For MavenBuild in tests/support. Surefire cannot pass on a number without a word beside it. -->
               <trivet.maven.log>level ${session.request.loggingLevel}</trivet.maven.log>
             </systemPropertyVariables>
           </configuration>

@@ -88,7 +88,7 @@
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>
-      <artifactId>trivet-testing</artifactId>
+      <artifactId>trivet-test-support</artifactId>
     </dependency>
   </dependencies>
 

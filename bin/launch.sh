@@ -1,10 +1,10 @@
-# shellcheck shell=bash disable=SC2154  # root and name
-# How the programs that drive a cluster from outside are run. They source it when they have set root, the project's folder, and
-# name, their own, which is also their module's.
+# shellcheck shell=bash disable=SC2154  # root, name and module
+# How the programs that drive a cluster from outside are run. They source it when they have set root, the project's folder,
+# name, their own, and module, the directory of their code.
 # shellcheck source=bin/common.sh
 . "$root/bin/common.sh"
 failed=2
-built=$root/$name/target/.built
+built=$root/$module/target/.built
 
 # launch CLASS COLLECTOR "JVM OPTIONS" ARGUMENT…: builds first where that is needed.
 launch() {
@@ -14,12 +14,12 @@ launch() {
   if [ "${TRIVET_BUILD:-}" != never ] && needs_build; then
     begin_build
     if needs_build; then
-      build "$name,cli"
+      build "$module,cli"
       touch "$built"
     fi
     end_build
   fi
-  [ -d "$root/$name/target/lib" ] || fail "nothing is built: there is no $root/$name/target/lib"
+  [ -d "$root/$module/target/lib" ] || fail "nothing is built: there is no $root/$module/target/lib"
   collector=$(collector "$collector" "$options")
 
   # Options that a JVM does not know are ignored: JDK 17 knows neither of the two for native access and Unsafe.
@@ -27,11 +27,11 @@ launch() {
   # shellcheck disable=SC2086  # the options are words
   exec "$java" \
     -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    $collector $options -Dtrivet.root="$root" -cp "$root/$name/target/classes:$root/$name/target/lib/*" "$main_class" "$@"
+    $collector $options -Dtrivet.root="$root" -cp "$root/$module/target/classes:$root/$module/target/lib/*" "$main_class" "$@"
 }
 
 needs_build() {
   local archive=$root/cli/target/lib/trivet-server.jsa
   [ ! -e "$built" ] || [ ! -e "$archive" ] || [ "$root/cli/target/lib/trivet.jar" -nt "$archive" ] ||
-    [ -n "$(find "$root/pom.xml" "$root"/*/pom.xml "$root"/*/src/main "$root"/server/src/test -newer "$built" -print -quit)" ]
+    [ -n "$(find "$root/pom.xml" "$root"/{,tests/}*/{pom.xml,src/main} "$root"/server/src/test -newer "$built" -print -quit)" ]
 }

@@ -1,0 +1,165 @@
+package io.trivet.testing;
+
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestExecutionResult.Status;
+import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * Prints a line for each test that fails, with the file of its log, and at the end how many tests of the module have passed. All else
+ * that tests and their nodes print goes to {@link TestLogs}. JUnit makes each call on the thread that runs the test.
+ */
+final class TestOutput implements TestExecutionListener {
+    private static final int LONGEST_REASON = 300;
+
+    private final Path module;
+    private final String title;
+    private final boolean isQuiet;
+    private final TestLogs logs;
+
+    /** Held by the class that runs, when tests are repeated. */
+    private final Semaphore repeat = new Semaphore(1);
+
+    private @Nullable TestPlan plan;
+    private boolean isRepeat;
+    private TestCounts counts = new TestCounts();
+    private PrintStream out = System.out;
+    private PrintStream err = System.err;
+
+    /**
+     * @param module the folder of the module
+     * @param tests which of its tests run; empty if there are no others
+     * @param isQuiet whether to print only the failures
+     */
+    TestOutput(Path module, String tests, boolean isQuiet) {
+        this.module = module;
+        this.title = "Tests of " + module.getFileName() + (tests.isEmpty() ? "" : " (" + tests + ")");
+        this.isQuiet = isQuiet;
+        this.logs = new TestLogs(module, tests);
+    }
+
+    /** Is called a second time for the tests that failed, if Surefire is to repeat them. */
+    @Override
+    public void testPlanExecutionStarted(TestPlan started) {
+        isRepeat = plan != null;
+        plan = started;
+        counts = new TestCounts();
+        out = System.out;
+        err = System.err;
+        System.setOut(logs.stream());
+        System.setErr(logs.stream());
+    }
+
+    @Override
+    public void testPlanExecutionFinished(TestPlan finished) {
+        System.setOut(out);
+        System.setErr(err);
+        if (!isQuiet && !counts.isEmpty()) {
+            out.println(title + ": " + counts);
+        }
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        if (isRepeat && isWholeClass(test)) {
+            repeat.acquireUninterruptibly();
+        }
+        enter(test);
+    }
+
+    @Override
+    public void executionSkipped(TestIdentifier test, String reason) {
+        enter(test);
+        skip(test, reason);
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        try {
+            finish(test, result);
+        } finally {
+            if (isRepeat && isWholeClass(test)) {
+                repeat.release();
+            }
+        }
+    }
+
+    private void finish(TestIdentifier test, TestExecutionResult result) {
+        String reason = result.getThrowable().map(Throwable::toString).orElse("");
+        if (result.getStatus() == Status.FAILED) {
+            counts.failed.incrementAndGet();
+            out.println("FAILED " + name(test) + ": " + brief(reason) + "; its log is " + fromProject(logs.file()));
+            result.getThrowable().ifPresent(Throwable::printStackTrace);
+            logs.keepLogsOfProcesses();
+        } else if (result.getStatus() == Status.ABORTED) {
+            skip(test, reason);
+        } else if (test.isTest()) {
+            counts.passed.incrementAndGet();
+        }
+    }
+
+    /** Counts the tests below it, which do not run and are not reported. Those with parameters are not known yet: they count as one. */
+    private void skip(TestIdentifier test, String reason) {
+        System.out.println("skipped: " + reason);
+        long below = Objects.requireNonNull(plan).getDescendants(test).stream()
+                .filter(TestIdentifier::isTest)
+                .count();
+        counts.skipped.addAndGet(Math.max(1, below));
+    }
+
+    /** Begins a part of the log, if this is a class or a method. */
+    private void enter(TestIdentifier test) {
+        String testClass = className(test);
+        if (testClass != null) {
+            TestLogs.enter(testClass);
+            System.out.println("--- " + name(test));
+        }
+    }
+
+    /** Whether it is a class that stands in no other one. */
+    private boolean isWholeClass(TestIdentifier test) {
+        return test.getSource().isPresent()
+                && Objects.requireNonNull(plan)
+                        .getParent(test)
+                        .flatMap(TestIdentifier::getSource)
+                        .isEmpty();
+    }
+
+    private static String name(TestIdentifier test) {
+        boolean isMethod =
+                test.getSource().filter(MethodSource.class::isInstance).isPresent();
+        String name = test.getLegacyReportingName().replace("()", "");
+        return isMethod ? className(test) + "." + name : name;
+    }
+
+    private static @Nullable String className(TestIdentifier test) {
+        TestSource source = test.getSource().orElse(null);
+        if (source instanceof MethodSource method) {
+            return method.getClassName();
+        }
+        return source instanceof ClassSource type ? type.getClassName() : null;
+    }
+
+    private static String brief(String reason) {
+        String line = reason.lines().findFirst().orElse("");
+        return line.length() > LONGEST_REASON ? line.substring(0, LONGEST_REASON) + "…" : line;
+    }
+
+    private Path fromProject(Path file) {
+        Path project = module.getParent();
+        while (project != null && !Files.exists(project.resolve("pom.xml"))) {
+            project = project.getParent();
+        }
+        return project == null ? file : project.relativize(file);
+    }
+}

@@ -1,0 +1,52 @@
+package io.trivet.torture.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.torture.cluster.Tool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+
+/** Classes come from the archives that the build has made for this JVM, and not one by one from the JARs. */
+@Tag("full")
+class ClassArchiveIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    @Test
+    void when_aProgramOfTheServerStarts_then_itsClassesAreArchived() {
+        assertIsArchived("io.trivet.server.cli.Main", "bin/trivet", "--version");
+        assertIsArchived("io.trivet.server.cli.records.GetCommand", "bin/trivet", "get", "--help");
+        assertTrue(Files.exists(Path.of("../../cli/target/lib/trivet-keys.jsa")), "commands for keys have no archive");
+    }
+
+    /** Such a JVM loads all archived classes at its start, so they show what the training run has used. */
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_25)
+    void when_theJvmIsTrained_then_itHasServedKubernetes() {
+        for (String type : List.of("TransactionAnswer", "LongRange", "WatchCall")) {
+            assertIsArchived("io.trivet.server.http.etcd." + type, "bin/trivet", "--version");
+        }
+    }
+
+    /** The launcher has the JVM ignore what it does not know, which would hide an option that was renamed. */
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_25)
+    void when_aNodeStarts_then_theJvmKnowsAllItsOptions() {
+        Map<String, String> strict = Map.of("TRIVET_JAVA_OPTS", "-XX:-IgnoreUnrecognizedVMOptions");
+        Tool started = Tool.run(LIMIT, strict, List.of("bin/trivet", "server", "--help"));
+        assertEquals(0, started.exitCode(), started::toString);
+    }
+
+    private static void assertIsArchived(String type, String... command) {
+        Tool started = Tool.run(LIMIT, Map.of("TRIVET_JAVA_OPTS", "-Xlog:class+load"), List.of(command))
+                .checked();
+        assertTrue(started.output().contains(type + " source: shared objects file"), started::toString);
+    }
+}

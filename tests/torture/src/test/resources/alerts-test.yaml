@@ -1,0 +1,286 @@
+# What each alert of conf/alerts.yaml is told, and when it fires. AlertsIT runs this with promtool.
+rule_files: [../../../../../conf/alerts.yaml]
+evaluation_interval: 10s
+tests:
+  - name: a quiet cluster that saves a backup each hour
+    interval: 1m
+    input_series:
+      - series: up{job="trivet", instance="a"}
+        values: 1x400
+      - series: trivet_raft_leading{instance="a"}
+        values: 1x400
+      - series: trivet_raft_leading{instance="b"}
+        values: 0x400
+      - series: trivet_raft_leader_known{instance="a"}
+        values: 1x400
+      - series: trivet_raft_lag{member="a"}
+        values: 3x400
+      - series: trivet_backup_last_timestamp_seconds{instance="a"}
+        values: 0x70 4200x59 7800x59 11400x59 15000x59 18600x59 22200x59
+      - series: trivet_backup_last_timestamp_seconds{instance="b"}
+        values: 0x400
+      - series: trivet_writes_unknown_total{instance="a"}
+        values: 0x400
+      - series: trivet_disk_free_bytes{instance="a"}
+        values: 5000000000x400
+      - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="a", listener="http"}
+        values: 71280000x400
+    alert_rule_test:
+      - {eval_time: 10m, alertname: TrivetHasNoLeader}
+      - {eval_time: 10m, alertname: TrivetNodeKnowsNoLeader}
+      - {eval_time: 10m, alertname: TrivetNodeDown}
+      - {eval_time: 10m, alertname: TrivetMemberLags}
+      - {eval_time: 10m, alertname: TrivetWritesUnknown}
+      - {eval_time: 10m, alertname: TrivetDiskNearlyFull}
+      - {eval_time: 5m, alertname: TrivetBackupMissing}
+      - {eval_time: 70m, alertname: TrivetBackupMissing}
+      - {eval_time: 6h, alertname: TrivetBackupMissing}
+      - {eval_time: 6h, alertname: TrivetCertificateExpires}
+      - {eval_time: 6h, alertname: TrivetCertificateExpired}
+
+  - name: a certificate that has ended
+    interval: 1m
+    input_series:
+      - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="a", listener="http"}
+        values: 90x5
+    alert_rule_test:
+      - {eval_time: 1m, alertname: TrivetCertificateExpired}
+      - eval_time: 2m
+        alertname: TrivetCertificateExpired
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, listener: http}
+            exp_annotations:
+              summary: The http certificate of a has expired, so new connections fail
+              runbook: docs/troubleshooting.md#a-certificate-ends
+
+  - name: no backup is saved any more
+    interval: 1m
+    input_series:
+      - series: trivet_backup_last_timestamp_seconds{instance="a"}
+        values: 0x9 600x390
+    alert_rule_test:
+      - {eval_time: 2h, alertname: TrivetBackupMissing}
+      - eval_time: 3h
+        alertname: TrivetBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: No node knows of a backup from the last hour, although one is due every hour
+              runbook: docs/troubleshooting.md#there-is-no-new-backup
+
+  - name: a new cluster that never gets a backup
+    interval: 1m
+    input_series:
+      - series: trivet_backup_last_timestamp_seconds{instance="a"}
+        values: 0x400
+    alert_rule_test:
+      - {eval_time: 70m, alertname: TrivetBackupMissing}
+      - eval_time: 160m
+        alertname: TrivetBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: No node knows of a backup from the last hour, although one is due every hour
+              runbook: docs/troubleshooting.md#there-is-no-new-backup
+
+  - name: a keeps up, b is cut off, c has never answered, and d is behind for a moment
+    interval: 1m
+    input_series:
+      - series: trivet_raft_behind_seconds{instance="a", member="a"}
+        values: 0.02x5
+      - series: trivet_raft_behind_seconds{instance="a", member="b"}
+        values: 0+60x5
+      - series: trivet_raft_behind_seconds{instance="b", member="b"}
+        values: 0+60x5
+      - series: trivet_raft_behind_seconds{instance="a", member="c"}
+        values: NaN NaN NaN NaN NaN NaN
+      - series: trivet_raft_behind_seconds{instance="a", member="d"}
+        values: 0 0 0 0 30 0
+    alert_rule_test:
+      - {eval_time: 1m, alertname: TrivetMemberBehind}
+      - eval_time: 4m
+        alertname: TrivetMemberBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, member: b}
+            exp_annotations:
+              summary: b may lack more than 10 seconds of writes
+              runbook: docs/troubleshooting.md#a-member-is-behind
+          - exp_labels: {severity: warning, member: c}
+            exp_annotations:
+              summary: c may lack more than 10 seconds of writes
+              runbook: docs/troubleshooting.md#a-member-is-behind
+
+  - name: a restart, four elections, and clients that are refused
+    interval: 10s
+    input_series:
+      - series: trivet_raft_term{instance="a"}
+        values: 1x11 2x11 3x11 4x11 5x99
+      - series: trivet_raft_term{instance="b"}
+        values: 1x3 0x3 1x3 0x3
+      - series: trivet_http_request_seconds_count{instance="a", route="/readyz", status="503"}
+        values: 0+5x99
+      - series: trivet_http_request_seconds_count{instance="a", route="/get", status="401"}
+        values: 0x20 3x79
+      - series: trivet_http_request_seconds_count{instance="b", route="/get", status="503"}
+        values: 0+1x99
+      - series: trivet_http_request_seconds_count{instance="b", route="none", status="429"}
+        values: 0+1x99
+      - series: trivet_http_request_seconds_count{instance="b", route="/get", status="403"}
+        values: 0+2x99
+    alert_rule_test:
+      - {eval_time: 7m, alertname: TrivetLeaderChanges}
+      - {eval_time: 1m, alertname: TrivetClientsRefused}
+      - eval_time: 9m
+        alertname: TrivetLeaderChanges
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The cluster has elected more than three leaders within 15 minutes
+              runbook: docs/troubleshooting.md#the-leader-changes-again-and-again
+      - eval_time: 4m
+        alertname: TrivetClientsRefused
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b has refused requests because it could not serve them
+              runbook: docs/troubleshooting.md#clients-get-503
+      - eval_time: 4m
+        alertname: TrivetClientsThrottled
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b has refused requests because of a limit
+              runbook: docs/troubleshooting.md#clients-get-429
+      - eval_time: 4m
+        alertname: TrivetClientsDenied
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b has refused requests whose token is missing, invalid or does not allow them
+              runbook: docs/troubleshooting.md#clients-get-401-or-403
+
+  - name: everything at once
+    interval: 10s
+    input_series:
+      - series: up{job="trivet", instance="a"}
+        values: 0x400
+      - series: trivet_raft_leading{instance="b"}
+        values: 0x400
+      - series: trivet_raft_leader_known{instance="b"}
+        values: 0x400
+      - series: trivet_raft_lag{instance="b", member="c"}
+        values: 200000x400
+      - series: trivet_writes_unknown_total{instance="b"}
+        values: 0+1x400
+      - series: trivet_log_append_seconds_bucket{instance="b", le="0.05"}
+        values: 0x400
+      - series: trivet_log_append_seconds_bucket{instance="b", le="0.5"}
+        values: 0+10x400
+      - series: trivet_log_append_seconds_bucket{instance="b", le="+Inf"}
+        values: 0+10x400
+      - series: trivet_snapshot_failures_total{instance="b"}
+        values: 0+1x400
+      - series: trivet_audit_failing{instance="b"}
+        values: 1x400
+      - series: trivet_audit_lines_total{instance="b", result="dropped"}
+        values: 0+1x400
+      - series: trivet_space_short{instance="b"}
+        values: 1x400
+      - series: trivet_disk_free_bytes{instance="b"}
+        values: 1073741824x400
+      - series: trivet_store_writes_stopped{instance="b"}
+        values: 1x400
+      - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="b", listener="raft"}
+        values: 90000x800
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: TrivetHasNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: The cluster has no leader, or a node that is cut off does not know yet that it no longer leads
+              runbook: docs/troubleshooting.md#there-is-no-leader
+      - eval_time: 10m
+        alertname: TrivetNodeKnowsNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b}
+            exp_annotations:
+              summary: b cannot reach the leader, or the majority is down
+              runbook: docs/troubleshooting.md#a-node-knows-no-leader
+      - eval_time: 10m
+        alertname: TrivetNodeDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, job: trivet}
+            exp_annotations:
+              summary: a does not answer
+              runbook: docs/troubleshooting.md#a-node-is-unreachable
+      - eval_time: 10m
+        alertname: TrivetMemberLags
+        exp_alerts:
+          - exp_labels: {severity: warning, member: c}
+            exp_annotations:
+              summary: c does not keep up with the leader
+              runbook: docs/troubleshooting.md#a-node-lags
+      - eval_time: 10m
+        alertname: TrivetWritesUnknown
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: Clients of b have got 504 for writes in the last five minutes
+              runbook: docs/troubleshooting.md#clients-get-504
+      - eval_time: 10m
+        alertname: TrivetDiskSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: The disk of b syncs slowly, and writes wait for it
+              runbook: docs/troubleshooting.md#everything-is-slow
+      - eval_time: 10m
+        alertname: TrivetSnapshotFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b cannot save Raft snapshots, so its log grows
+              runbook: docs/troubleshooting.md#snapshots-fail
+      - eval_time: 10m
+        alertname: TrivetAuditFails
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b}
+            exp_annotations:
+              summary: b cannot write its audit log
+              runbook: docs/troubleshooting.md#the-audit-log-fails
+      - eval_time: 10m
+        alertname: TrivetAuditIncomplete
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, result: dropped}
+            exp_annotations:
+              summary: The audit log of b lacks lines
+              runbook: docs/troubleshooting.md#the-audit-log-fails
+      - eval_time: 10m
+        alertname: TrivetOutOfSpace
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b}
+            exp_annotations:
+              summary: b has no space for more data, and clients get 507 for writes
+              runbook: docs/troubleshooting.md#space-is-short
+      - eval_time: 10m
+        alertname: TrivetDiskNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: b has 1GiB free for its data
+              runbook: docs/troubleshooting.md#space-is-short
+      - eval_time: 10m
+        alertname: TrivetStoreStopsWrites
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: RocksDB on b cannot flush or compact as fast as clients write
+              runbook: docs/troubleshooting.md#everything-is-slow
+      - eval_time: 1h
+        alertname: TrivetCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b, listener: raft}
+            exp_annotations:
+              summary: The raft certificate of b expires in 1d 0h 0m 0s
+              runbook: docs/troubleshooting.md#a-certificate-ends
