@@ -18,7 +18,7 @@
   <modules>
     <module>tests/support</module>
     <module>client</module>
-    <module>etcd</module>
+    <module>etcd-proto</module>
     <module>statemachine</module>
     <module>server</module>
     <module>cli</module>
@@ -122,7 +122,7 @@
       </dependency>
       <dependency>
         <groupId>io.trivet</groupId>
-        <artifactId>trivet-etcd</artifactId>
+        <artifactId>trivet-etcd-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -83,7 +83,7 @@
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>
-      <artifactId>trivet-etcd</artifactId>
+      <artifactId>trivet-etcd-proto</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

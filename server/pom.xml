@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.trivet</groupId>
-      <artifactId>trivet-etcd</artifactId>
+      <artifactId>trivet-etcd-proto</artifactId>
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>

@@ -6,7 +6,7 @@
     <artifactId>trivet</artifactId>
     <version>0.6.0</version>
   </parent>
-  <artifactId>trivet-etcd</artifactId>
+  <artifactId>trivet-etcd-proto</artifactId>
   <name>Trivet etcd messages</name>
   <description>The messages of etcd's API, as classes that are generated at each build.</description>
 
