@@ -127,6 +127,11 @@
       </dependency>
       <dependency>
         <groupId>io.trivet</groupId>
+        <artifactId>trivet-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.trivet</groupId>
         <artifactId>trivet-server</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -535,6 +540,7 @@
       <id>full</id>
       <modules>
         <module>bench</module>
+        <module>tests/e2e</module>
       </modules>
       <properties>
         <excludedGroups/>

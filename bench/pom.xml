@@ -83,11 +83,6 @@
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>
-      <artifactId>trivet-etcd-proto</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.trivet</groupId>
       <artifactId>trivet-test-support</artifactId>
     </dependency>
   </dependencies>

@@ -67,9 +67,9 @@ final class Systems implements AutoCloseable {
         ends.forEach(Runnable::run);
     }
 
-    /** All scripts of {@code src/test/resources/etcd}. */
+    /** All scripts of {@code src/test/resources/etcd-calls}. */
     static List<Script> scripts() {
-        try (Stream<Path> files = Files.list(Path.of("src/test/resources/etcd"))) {
+        try (Stream<Path> files = Files.list(Path.of("src/test/resources/etcd-calls"))) {
             List<Script> scripts = new ArrayList<>();
             for (Path file : files.sorted().toList()) {
                 scripts.addAll(Script.read(file));

@@ -70,6 +70,6 @@ class SabotageIT {
                         "--seed",
                         String.valueOf(Seed.announce("SabotageIT", 1).value()),
                         "--report",
-                        root.resolve("tests/torture/target/it/sabotage-" + sabotage).toString()));
+                        root.resolve("tests/e2e/target/it/sabotage-" + sabotage).toString()));
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** {@code conf/alerts.yaml}, as Prometheus reads it. */
 @Tag("full")
 class AlertsIT {
-    private static final Path TESTS = Path.of("tests/torture/src/test/resources/alerts-test.yaml");
+    private static final Path TESTS = Path.of("tests/e2e/src/test/resources/alerts-test.yaml");
 
     @Test
     void when_metricsTellOfTrouble_then_theAlertsFire_andNotBefore() {
