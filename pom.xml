@@ -428,6 +428,7 @@
                 junit.jupiter.execution.parallel.config.strategy = fixed
                 junit.jupiter.execution.parallel.config.fixed.parallelism = 3
                 junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
+                junit.jupiter.tempdir.factory.default = org.junit.jupiter.api.io.TempDirFactory$Standard
               </configurationParameters>
             </properties>
             <environmentVariables>

@@ -12,6 +12,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.trivet.server.cli.Main;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,6 +3,8 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.trivet.server.cli.Main;
 import io.trivet.testing.JavaProcess;
+import io.trivet.testing.RecordedLog;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;

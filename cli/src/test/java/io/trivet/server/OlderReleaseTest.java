@@ -12,6 +12,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.FreePorts;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.testing.Eventually;
 import io.trivet.testing.JavaProcess;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

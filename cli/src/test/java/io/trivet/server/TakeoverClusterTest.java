@@ -7,6 +7,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Permission;
 import io.trivet.server.TakeoverCommandTest.Ended;
+import io.trivet.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.PlayedNodes.Answer;
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;

@@ -3,6 +3,7 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.testing.Eventually;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -9,6 +9,7 @@ import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

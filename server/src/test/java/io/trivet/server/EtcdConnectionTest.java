@@ -18,6 +18,7 @@ import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawGrpc.Received;
 import io.trivet.server.RawHttp2.Frame;
 import io.trivet.server.http.connection.ClientConnections;
+import io.trivet.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

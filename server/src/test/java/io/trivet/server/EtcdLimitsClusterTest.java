@@ -21,6 +21,7 @@ import io.trivet.etcd.TxnResponse;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -18,6 +18,7 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchProgressRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.testing.Eventually;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

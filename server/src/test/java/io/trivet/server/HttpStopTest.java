@@ -12,6 +12,7 @@ import io.trivet.server.http.HttpServer;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
+import io.trivet.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

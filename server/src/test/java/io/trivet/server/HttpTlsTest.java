@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.KeyMaterial;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetSocketAddress;

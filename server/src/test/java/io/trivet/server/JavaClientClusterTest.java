@@ -13,6 +13,7 @@ import io.trivet.client.Transaction;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.Watch;
 import io.trivet.client.WatchEvent;
+import io.trivet.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

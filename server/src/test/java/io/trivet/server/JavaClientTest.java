@@ -28,6 +28,7 @@ import io.trivet.client.WatchEvent.Type;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

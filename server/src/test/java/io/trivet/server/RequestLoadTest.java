@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.RecordedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

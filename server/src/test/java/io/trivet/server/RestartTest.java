@@ -10,6 +10,7 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;

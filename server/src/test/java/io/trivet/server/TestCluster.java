@@ -3,6 +3,8 @@ package io.trivet.server;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

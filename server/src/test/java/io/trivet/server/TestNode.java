@@ -4,6 +4,7 @@ import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.ApiDescription;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.WatchClient.Event;
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.trivet.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.FreePorts;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -11,6 +10,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.transport.IoThreads;
+import io.trivet.testing.FreePorts;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.RecordedLog;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.testing.RecordedLog;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.RecordedLog;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.testing.RecordedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.Eventually;
-import io.trivet.server.FreePorts;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.OpenFiles;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.FreePorts;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.server.Eventually;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.testing.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

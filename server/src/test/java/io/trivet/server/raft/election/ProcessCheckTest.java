@@ -3,9 +3,9 @@ package io.trivet.server.raft.election;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.Eventually;
-import io.trivet.server.FreePorts;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.testing.Eventually;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

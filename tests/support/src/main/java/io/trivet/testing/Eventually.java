@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.testing;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.testing;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
