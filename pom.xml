@@ -20,6 +20,8 @@
     <module>client</module>
     <module>etcd-proto</module>
     <module>statemachine</module>
+    <module>common</module>
+    <module>raft</module>
     <module>server</module>
     <module>cli</module>
     <module>tests/torture</module>
@@ -128,6 +130,16 @@
       <dependency>
         <groupId>io.trivet</groupId>
         <artifactId>trivet-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.trivet</groupId>
+        <artifactId>trivet-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.trivet</groupId>
+        <artifactId>trivet-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

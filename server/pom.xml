@@ -8,7 +8,7 @@
   </parent>
   <artifactId>trivet-server</artifactId>
   <name>Trivet server</name>
-  <description>http -> service -> raft -> (statemachine), and the composition root that wires them.</description>
+  <description>Both APIs and the services behind them, and Node, which wires all parts.</description>
 
   <dependencies>
     <dependency>
@@ -20,8 +20,12 @@
       <artifactId>trivet-statemachine</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-common</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
@@ -36,20 +40,8 @@
       <artifactId>undertow-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.wildfly.security</groupId>
-      <artifactId>wildfly-elytron-x500-cert</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -62,6 +54,20 @@
     <dependency>
       <groupId>io.trivet</groupId>
       <artifactId>trivet-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-raft</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
