@@ -1,6 +1,6 @@
 package io.trivet.torture;
 
-import io.trivet.torture.fault.FaultChoice;
+import io.trivet.torture.fault.choice.FaultChoice;
 import io.trivet.torture.options.UsageException;
 import io.trivet.torture.takeover.TakeoverOptions;
 import io.trivet.torture.takeover.TakeoverRun;

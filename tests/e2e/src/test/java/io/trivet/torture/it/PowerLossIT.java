@@ -9,7 +9,7 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
-import io.trivet.torture.fault.DurableData;
+import io.trivet.torture.fault.disk.DurableData;
 import io.trivet.torture.history.History;
 import io.trivet.torture.workload.DataSet;
 import io.trivet.torture.workload.Seed;

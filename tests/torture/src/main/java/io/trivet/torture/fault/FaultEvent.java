@@ -11,9 +11,12 @@ package io.trivet.torture.fault;
  */
 public record FaultEvent(String kind, String target, long start, long end, String note) {
 
+    /** The kind of the fault that takes processor time from nodes. */
+    public static final String STARVATION = "starve";
+
     /** Whether nodes had hardly any processor time. */
     public boolean starved() {
-        return kind.equals(Starvation.NAME) && !skipped();
+        return kind.equals(STARVATION) && !skipped();
     }
 
     /** Whether there was nothing to break. */

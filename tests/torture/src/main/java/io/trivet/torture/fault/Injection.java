@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 public final class Injection {
 
     /** The exit status after SIGKILL. */
-    static final int KILLED = 137;
+    public static final int KILLED = 137;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -52,7 +52,7 @@ public final class Injection {
 
         private static final long serialVersionUID = 1;
 
-        Skipped(String reason) {
+        public Skipped(String reason) {
             super(reason);
         }
     }

@@ -12,11 +12,11 @@ import java.time.Duration;
  */
 public record Variant(Target target, String detail, Duration shortest, Duration longest) {
 
-    static Variant of(Target target, long shortestMillis, long longestMillis) {
+    public static Variant of(Target target, long shortestMillis, long longestMillis) {
         return of(target, "", shortestMillis, longestMillis);
     }
 
-    static Variant of(Target target, String detail, long shortestMillis, long longestMillis) {
+    public static Variant of(Target target, String detail, long shortestMillis, long longestMillis) {
         return new Variant(target, detail, Duration.ofMillis(shortestMillis), Duration.ofMillis(longestMillis));
     }
 

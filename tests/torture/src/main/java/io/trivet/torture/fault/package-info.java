@@ -1,4 +1,4 @@
-/** Faults that break a cluster, a plan for them, and the code that runs the plan. */
+/** What a fault is, a plan for faults, and the code that runs the plan. The faults are in the packages below. */
 @NullMarked
 package io.trivet.torture.fault;
 

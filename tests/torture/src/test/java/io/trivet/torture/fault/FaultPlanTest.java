@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.torture.fault.choice.FaultChoice;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,0 +1,106 @@
+package io.trivet.torture.fault.choice;
+
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.client.Http2Clients;
+import io.trivet.torture.fault.disk.BitFlip;
+import io.trivet.torture.fault.disk.DiskFull;
+import io.trivet.torture.fault.disk.DiskHang;
+import io.trivet.torture.fault.disk.Replace;
+import io.trivet.torture.fault.network.BridgeLinks;
+import io.trivet.torture.fault.network.Flap;
+import io.trivet.torture.fault.network.OneWay;
+import io.trivet.torture.fault.network.PacketLoss;
+import io.trivet.torture.fault.network.Partition;
+import io.trivet.torture.fault.network.SlowLink;
+import io.trivet.torture.fault.process.ClockShift;
+import io.trivet.torture.fault.process.Crash;
+import io.trivet.torture.fault.process.Handover;
+import io.trivet.torture.fault.process.Pause;
+import io.trivet.torture.fault.process.RollingRestart;
+import io.trivet.torture.fault.process.SnapshotInstall;
+import io.trivet.torture.fault.process.Starvation;
+import io.trivet.torture.fault.process.Transfer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The requested faults.
+ *
+ * @param possible those that this machine permits
+ * @param notRun the names of the others, each with the reason
+ */
+public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
+
+    public static final List<Fault> KNOWN = List.of(
+            Crash.KILL,
+            Crash.KILL_ALL,
+            Crash.POWER_LOSS,
+            new Pause(),
+            new Partition(),
+            new OneWay(),
+            new BridgeLinks(),
+            new Flap(),
+            new PacketLoss(),
+            new SlowLink(),
+            new Starvation(),
+            new RollingRestart(),
+            new Transfer(),
+            new SnapshotInstall(),
+            new DiskFull(),
+            new DiskHang(),
+            new Handover(),
+            new Replace(),
+            new BitFlip(),
+            ClockShift.MINUTES,
+            ClockShift.DAYS,
+            new Http2Clients());
+
+    /** The names of all faults. */
+    public static List<String> names() {
+        return KNOWN.stream().map(Fault::name).toList();
+    }
+
+    /** All faults. */
+    public static FaultChoice all() {
+        return of(KNOWN);
+    }
+
+    /**
+     * The faults with these names.
+     *
+     * @throws IllegalArgumentException when a name is unknown; the message lists the names
+     */
+    public static FaultChoice named(List<String> names) {
+        List<Fault> chosen = new ArrayList<>();
+        for (String name : names) {
+            chosen.add(KNOWN.stream()
+                    .filter(fault -> fault.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "there is no fault '" + name + "'; there are " + String.join(",", names()))));
+        }
+        return of(chosen);
+    }
+
+    /** Changes a cluster so that it can be broken in all of these ways. */
+    public ClusterSpec prepare(ClusterSpec spec) {
+        ClusterSpec prepared = spec;
+        for (Fault fault : possible) {
+            prepared = fault.prepare(prepared);
+        }
+        return prepared;
+    }
+
+    private static FaultChoice of(List<Fault> chosen) {
+        Map<String, String> notRun = new LinkedHashMap<>();
+        chosen.forEach(fault -> fault.missing().ifPresent(reason -> notRun.put(fault.name(), reason)));
+        List<Fault> possible = chosen.stream()
+                .filter(fault -> !notRun.containsKey(fault.name()))
+                .distinct()
+                .toList();
+        return new FaultChoice(possible, notRun);
+    }
+}

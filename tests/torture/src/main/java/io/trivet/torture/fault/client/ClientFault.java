@@ -1,0 +1,90 @@
+package io.trivet.torture.fault.client;
+
+import io.trivet.torture.client.Http2Connection;
+import io.trivet.torture.fault.FaultRunner;
+import java.io.IOException;
+import java.util.List;
+
+/** What a client may do wrong over HTTP/2 without harm to others. It sends so little that it never has to wait for the node. */
+enum ClientFault {
+    /** Requests whose bodies never come. The last ones announce less and less, and so take whatever memory is left. */
+    UNSENT_BODIES {
+        @Override
+        void send(Http2Connection connection) throws IOException {
+            for (int i = 0; i < REQUESTS; i++) {
+                connection.request("PUT", UPLOAD, LARGEST);
+            }
+            for (int bytes = LARGEST; bytes > 0; bytes /= 2) {
+                connection.request("PUT", UPLOAD, bytes);
+            }
+        }
+    },
+    /** Requests for more than the window lets through, which never opens. */
+    UNREAD_ANSWERS {
+        @Override
+        void send(Http2Connection connection) throws IOException {
+            for (String key : List.of(LARGE_KEY, Neighbour.KEY)) {
+                for (int i = 0; i < REQUESTS; i++) {
+                    connection.request("GET", KEYS + key, 0);
+                }
+            }
+        }
+    },
+    /** Pings, and no request. */
+    IDLENESS {
+        @Override
+        void send(Http2Connection connection) throws IOException {
+            for (int i = 0; i < REQUESTS; i++) {
+                connection.ping();
+            }
+        }
+    },
+    /** Uploads that end with the connection. */
+    BROKEN_UPLOADS {
+        @Override
+        void send(Http2Connection connection) throws IOException {
+            for (int i = 0; i < REQUESTS; i++) {
+                connection.data(connection.request("PUT", UPLOAD, LARGEST), new byte[SENT], false);
+            }
+            connection.close();
+        }
+    },
+    /** Uploads that are cancelled while a part is still on its way, and cancellations of requests that were never sent. */
+    CANCELLED_UPLOADS {
+        @Override
+        void send(Http2Connection connection) throws IOException {
+            for (int i = 0; i < REQUESTS; i++) {
+                int stream = connection.request("PUT", UPLOAD, LARGEST);
+                connection.cancel(stream);
+                connection.data(stream, new byte[SENT], false);
+                connection.cancel(stream + NOT_YET_OPENED);
+            }
+        }
+    };
+
+    private static final int REQUESTS = 64;
+    private static final String KEYS = "/v1/kv/";
+    private static final String UPLOAD = KEYS + FaultRunner.KEYS + "upload";
+
+    /** The longest value that a node accepts by default. */
+    private static final int LARGEST = 1 << 20;
+
+    /** Must exist, with its value, before anything is sent. */
+    static final String LARGE_KEY = FaultRunner.KEYS + "large";
+
+    static final String LARGE_VALUE = "x".repeat(LARGEST);
+
+    private static final int SENT = 512;
+    private static final int NOT_YET_OPENED = 1_000;
+
+    /** Sends all that such a client sends, or less if the node ends the connection, as it may. */
+    void sendOn(Http2Connection connection) {
+        try {
+            send(connection);
+        } catch (IOException e) {
+            // The node does not have to put up with it.
+        }
+    }
+
+    abstract void send(Http2Connection connection) throws IOException;
+}

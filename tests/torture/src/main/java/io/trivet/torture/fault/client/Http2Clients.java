@@ -1,0 +1,73 @@
+package io.trivet.torture.fault.client;
+
+import io.trivet.torture.client.Http2Connection;
+import io.trivet.torture.client.WriteOptions;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+
+/** Opens a connection with each {@link ClientFault} to one node, which must go on serving a {@link Neighbour}. */
+public final class Http2Clients implements Fault {
+
+    private static final Duration RECOVERY = Duration.ofSeconds(30);
+
+    /**
+     * How long a client may be without answers because of others. A node takes back the memory of bodies that never come after
+     * {@code http.request_body_timeout}, 30 s, even if no client needs it: the check has to fail before.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    @Override
+    public String name() {
+        return "http2-clients";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return List.of(Variant.of(Target.LEADER, 0, 0), Variant.of(Target.FOLLOWER, 0, 0));
+    }
+
+    @Override
+    public boolean alone() {
+        return true;
+    }
+
+    @Override
+    public Duration mending() {
+        return Duration.ofSeconds(7);
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        NodeProcess node = injection.take().get(0);
+        Neighbour neighbour = new Neighbour(node.client());
+        if (!injection.hold(RECOVERY, neighbour::isServed)) {
+            throw new Injection.Skipped("the node has not recovered from another fault");
+        }
+        node.client().put(ClientFault.LARGE_KEY, ClientFault.LARGE_VALUE, WriteOptions.PLAIN);
+        for (ClientFault fault : ClientFault.values()) {
+            try (Http2Connection connection = node.client().http2()) {
+                fault.sendOn(connection);
+                requireService(injection, node, neighbour, "during " + fault);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            requireService(injection, node, neighbour, "after " + fault);
+        }
+    }
+
+    private static void requireService(Injection injection, NodeProcess node, Neighbour neighbour, String when) {
+        long start = System.nanoTime();
+        if (!injection.hold(PATIENCE, neighbour::isServed) && !injection.stopping()) {
+            injection.violation(node, "did not serve another client for " + PATIENCE.toSeconds() + " s " + when);
+        }
+        Duration waited = Duration.ofNanos(System.nanoTime() - start);
+        injection.note(when + " " + waited.toMillis() + " ms");
+    }
+}

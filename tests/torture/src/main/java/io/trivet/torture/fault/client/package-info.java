@@ -1,0 +1,5 @@
+/** Clients that misbehave. */
+@NullMarked
+package io.trivet.torture.fault.client;
+
+import org.jspecify.annotations.NullMarked;

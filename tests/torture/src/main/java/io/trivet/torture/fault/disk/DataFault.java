@@ -1,0 +1,70 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Injection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A fault that costs a node its data. The node is then replaced in the documented way. */
+abstract class DataFault implements Fault {
+
+    private static final Duration COMMAND = Duration.ofSeconds(30);
+
+    /** For each of the two steps: other faults may keep the cluster from a majority for long. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final Duration MENDING = Duration.ofSeconds(9);
+
+    @Override
+    public final Duration mending() {
+        return MENDING;
+    }
+
+    @Override
+    public final boolean takesData() {
+        return true;
+    }
+
+    /**
+     * Does what docs/members.md says for a node that has lost its disk: {@code bin/trivet member replace}, then
+     * start it. While the cluster has no majority because of other faults, the command is repeated, as an operator
+     * would.
+     */
+    static void replace(Injection injection, NodeProcess node) {
+        replace(injection, node, () -> {});
+    }
+
+    /** @param meanwhile runs once the node has been started, while it loads its data */
+    static void replace(Injection injection, NodeProcess node, Runnable meanwhile) {
+        node.destroyData();
+        Poll.until(node + " is replaced", PATIENCE, () -> replaced(injection, node));
+        node.start();
+        meanwhile.run();
+        try {
+            Poll.until(
+                    node + " has caught up",
+                    PATIENCE,
+                    () -> node.alive() && node.client().ready());
+            injection.restored(node);
+        } catch (IllegalStateException e) {
+            injection.violation(node, "has not caught up after it was replaced");
+        }
+    }
+
+    private static boolean replaced(Injection injection, NodeProcess node) {
+        NodeProcess other = injection.cluster().leader().orElse(node);
+        if (other == node) {
+            return false;
+        }
+        List<String> arguments = new ArrayList<>(List.of("member", "replace", node.id(), "--raft", node.raft()));
+        arguments.addAll(List.of("--http", node.http().getAuthority(), "--wait", "0"));
+        arguments.addAll(other.endpoint());
+        return Tool.project(COMMAND, "bin/trivet", arguments.toArray(String[]::new))
+                        .exitCode()
+                == 0;
+    }
+}

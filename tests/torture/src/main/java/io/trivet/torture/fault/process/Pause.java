@@ -1,0 +1,37 @@
+package io.trivet.torture.fault.process;
+
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.util.List;
+
+/**
+ * Freezes one node with SIGSTOP, and continues it with SIGCONT, for less or for more than the election timeout of one
+ * second.
+ */
+public final class Pause implements Fault {
+
+    @Override
+    public String name() {
+        return "pause";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return List.of(
+                Variant.of(Target.LEADER, "shortly", 100, 800),
+                Variant.of(Target.LEADER, "for an election", 1500, 5000),
+                Variant.of(Target.FOLLOWER, "shortly", 100, 800),
+                Variant.of(Target.FOLLOWER, "for an election", 1500, 5000));
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        List<NodeProcess> nodes = injection.take();
+        nodes.forEach(NodeProcess::pause);
+        injection.hold();
+        nodes.forEach(NodeProcess::resume);
+    }
+}

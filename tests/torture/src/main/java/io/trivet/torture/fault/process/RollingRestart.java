@@ -1,0 +1,53 @@
+package io.trivet.torture.fault.process;
+
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.time.Duration;
+import java.util.List;
+
+/** Stops one node after the other with SIGTERM, starts it again and waits until it is ready, as an operator would. */
+public final class RollingRestart implements Fault {
+
+    private static final int TERMINATED = 143;
+    private static final Duration STOP = Duration.ofSeconds(60);
+    private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration ALL_NODES = Duration.ofSeconds(9);
+
+    @Override
+    public String name() {
+        return "restart";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return List.of(Variant.of(Target.ALL, "one by one", 0, 0));
+    }
+
+    @Override
+    public Duration mending() {
+        return ALL_NODES;
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        for (NodeProcess node : injection.take()) {
+            node.terminate();
+            if (node.awaitExit(STOP).isEmpty()) {
+                injection.violation(node, "has not ended within " + STOP.toSeconds() + " s after SIGTERM");
+                node.kill9();
+                injection.bringBack(node, Injection.KILLED);
+            } else {
+                injection.bringBack(node, TERMINATED);
+            }
+            Poll.until(
+                    node + " is ready again",
+                    READY,
+                    () -> node.alive() && node.client().ready());
+            injection.release(node);
+        }
+    }
+}
