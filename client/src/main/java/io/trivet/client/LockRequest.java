@@ -127,12 +127,12 @@ final class LockRequest {
     private void send(Call call, Consumer<Answer> then) {
         CompletableFuture<Answer> answer = transport.send(call);
         asking = answer;
+        if (result.isDone()) { // before the answer can complete it, or a quick failure would give the lock back twice
+            end();
+        }
         answer.thenAccept(then).exceptionally(failure -> {
             result.completeExceptionally(failure);
             return null;
         });
-        if (result.isDone()) {
-            end();
-        }
     }
 }

@@ -16,6 +16,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +154,20 @@ class LockTest {
                         .build()) {
             assertThrows(OutcomeUnknownException.class, () -> client.tryLock("job", Duration.ZERO, o -> {}));
             assertGivenBack(node);
+        }
+    }
+
+    /** The client asks for the token once for each request, on the calling thread. */
+    @Test
+    void when_aRequestFailsAtOnce_then_theLockIsGivenBackOnce() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        try (FakeNode node = new FakeNode(SILENCE);
+                TrivetClient client = TrivetClient.builder(node.uri().toString())
+                        .timeout(Duration.ofHours(1))
+                        .token(() -> requests.incrementAndGet() == 1 ? "no\nheader" : "")
+                        .build()) {
+            assertTrue(client.async().tryLock("job", Duration.ZERO, o -> {}).isCompletedExceptionally());
+            assertEquals(2, requests.get());
         }
     }
 
