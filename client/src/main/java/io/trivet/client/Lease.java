@@ -37,7 +37,7 @@ public final class Lease implements AutoCloseable {
         Call call = new Call(Call.Kind.REPEATABLE_WRITE, "POST", PATH, timeout)
                 .header("Idempotency-Key", UUID.randomUUID().toString())
                 .body(Json.bytes(Json.object().put("ttl", Json.duration(ttl))));
-        long sent = System.nanoTime();
+        long sent = transport.nanoTime();
         CompletableFuture<Lease> granted = new CompletableFuture<>();
         CompletableFuture<Answer> asking = transport.send(call);
         granted.whenComplete((lease, failure) -> {

@@ -19,7 +19,7 @@ final class LockRequest {
     private final String key;
     private final LockOptions options;
     private final Duration timeout;
-    private final long start = System.nanoTime();
+    private final long start;
     private final Duration wait;
     private final CompletableFuture<Optional<Lock>> result = new CompletableFuture<>();
     private volatile @Nullable CompletableFuture<Answer> asking;
@@ -29,6 +29,7 @@ final class LockRequest {
 
     LockRequest(Transport transport, String key, LockOptions options, Duration wait, Duration timeout) {
         this.transport = transport;
+        this.start = transport.nanoTime();
         this.key = key;
         this.options = options;
         this.wait = wait;
@@ -54,10 +55,10 @@ final class LockRequest {
     }
 
     private void ask() {
-        Duration left = wait.minusNanos(System.nanoTime() - start);
+        Duration left = wait.minusNanos(transport.nanoTime() - start);
         String once = UUID.randomUUID().toString();
         unanswered = once;
-        long sent = System.nanoTime();
+        long sent = transport.nanoTime();
         send(call(once, left.isNegative() ? Duration.ZERO : left, timeout), answer -> {
             if (answer.status() != 200 && !answer.isUnsure()) {
                 unanswered = "";
@@ -94,12 +95,12 @@ final class LockRequest {
 
     /** The ttl counts from the grant, which was some time between the request and the answer. If that was long, it is renewed at once. */
     private void granted(long token, long sent) {
-        Duration age = Duration.ofNanos(System.nanoTime() - sent);
+        Duration age = Duration.ofNanos(transport.nanoTime() - sent);
         if (options.lease() != null || age.multipliedBy(3).compareTo(options.ttl()) < 0) {
             complete(token, sent);
             return;
         }
-        long renewed = System.nanoTime();
+        long renewed = transport.nanoTime();
         send(Lock.call(key, token, "PUT", timeout), answer -> {
             if (answer.status() == 200) {
                 complete(token, renewed);

@@ -10,6 +10,11 @@ import javax.net.ssl.SSLContext;
 final class Clients {
     private Clients() {}
 
+    static TrivetClient of(ManualClock clock, Duration timeout, URI... nodes) {
+        return new TrivetClient(
+                new Transport(List.of(nodes), null, Duration.ofMinutes(1), () -> "", true, false, clock), timeout);
+    }
+
     static TrivetClient of(Duration timeout, URI... nodes) {
         try {
             return new TrivetClient(

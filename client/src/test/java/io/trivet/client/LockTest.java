@@ -10,40 +10,45 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.trivet.testing.Eventually;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Locks that are lost in all the ways there are. */
 class LockTest {
     private static final String GRANTED = answer(200, "{\"key\":\"job\",\"token\":43,\"ttl\":\"6s\"}");
 
-    /** A grant that is older than a third of it is renewed at once, which a busy machine must not make of these. */
     private static final Duration TTL = Duration.ofSeconds(6);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Loads the classes that a request needs, which takes seconds on a busy machine. */
-    @BeforeAll
-    static void lockOnce() throws Exception {
-        try (FakeNode node = new FakeNode(GRANTED);
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
-            client.lock("job").close();
-        }
+    private final ManualClock clock = new ManualClock();
+
+    /** A task that lasts until it is interrupted, and lets this time pass. */
+    private Lock.Task<InterruptedException> blocking(Duration time) {
+        return held -> {
+            clock.advance(time);
+            new CountDownLatch(1).await();
+        };
     }
 
     @Test
     void when_nobodyAnswersTheRenewals_then_theTaskIsInterrupted() throws Exception {
-        try (FakeNode node = new FakeNode(GRANTED, SILENCE);
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
+        try (FakeNode node = new FakeNode(GRANTED, SILENCE, answer(204, ""));
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
             Lock lock = client.lock("job", o -> o.ttl(TTL));
+            clock.advance(TTL.dividedBy(3));
+            node.take();
+            assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43&"));
             assertTrue(lock.isHeld());
-            LockLostException e = assertThrows(
-                    LockLostException.class, () -> lock.runWhileHeld(held -> new CountDownLatch(1).await()));
+            Duration almostTheRest = Duration.ofMillis(3_500); // the loss is reported before the TTL is over
+            LockLostException e =
+                    assertThrows(LockLostException.class, () -> lock.runWhileHeld(blocking(almostTheRest)));
             assertInstanceOf(InterruptedException.class, e.getCause());
             assertFalse(Thread.currentThread().isInterrupted(), "the interrupt was for the task alone");
             assertFalse(lock.isHeld());
@@ -53,9 +58,9 @@ class LockTest {
     @Test
     void when_theClusterSaysThatItIsLost_then_theTaskIsInterruptedAtOnce() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED, problem(409, "lock_lost", "not_applied"));
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
             Lock lock = client.lock("job", o -> o.ttl(TTL));
-            assertThrows(LockLostException.class, () -> lock.runWhileHeld(held -> new CountDownLatch(1).await()));
+            assertThrows(LockLostException.class, () -> lock.runWhileHeld(blocking(TTL.dividedBy(3))));
             node.take();
             assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43&"));
         }
@@ -64,18 +69,21 @@ class LockTest {
     @Test
     void when_theTaskIgnoresTheLoss_then_itIsToldAllTheSame() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED, problem(409, "lock_lost", "not_applied"));
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
             Lock lock = client.lock("job", o -> o.ttl(TTL));
             assertThrows(
                     LockLostException.class,
-                    () -> lock.runWhileHeld(held -> held.lost().join()));
+                    () -> lock.runWhileHeld(held -> {
+                        clock.advance(TTL.dividedBy(3));
+                        held.lost().join();
+                    }));
         }
     }
 
     @Test
     void when_theTaskEnds_then_theLockIsReleased_andWhatItThrowsComesOut() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED);
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
             client.lock("job").runWhileHeld(lock -> assertEquals(43, lock.token()));
             node.take();
             assertTrue(node.take().line().startsWith("DELETE /v1/locks/job?token=43&"));
@@ -93,11 +101,12 @@ class LockTest {
         // The first request gets no answer in its third of the timeout. The lock may have been granted since then.
         try (FakeNode first = new FakeNode(SILENCE);
                 FakeNode second = new FakeNode(GRANTED);
-                TrivetClient client = Clients.of(TTL, first.uri(), second.uri())) {
-            Lock lock = client.tryLock("job", Duration.ZERO, o -> o.ttl(TTL)).orElseThrow();
-            assertEquals(
-                    first.take().headers().get("idempotency-key"),
-                    second.take().headers().get("idempotency-key"));
+                TrivetClient client = Clients.of(clock, TTL, first.uri(), second.uri())) {
+            var granted = client.async().tryLock("job", Duration.ZERO, o -> o.ttl(TTL));
+            String once = first.take().headers().get("idempotency-key");
+            clock.advance(TTL.dividedBy(3));
+            Lock lock = granted.join().orElseThrow();
+            assertEquals(once, second.take().headers().get("idempotency-key"));
             assertTrue(second.take().line().startsWith("PUT /v1/locks/job?token=43&"));
             lock.close();
         }
@@ -121,15 +130,14 @@ class LockTest {
     @Test
     void when_aThreadThatWaitsForALockIsInterrupted_then_theLockIsReleasedOnceItIsGranted() throws Exception {
         try (FakeNode node = new FakeNode(SILENCE, GRANTED);
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
-            CompletableFuture<Object> end = new CompletableFuture<>();
-            Thread waiter = new Thread(() -> {
-                end.complete(assertThrows(OutcomeUnknownException.class, () -> client.lock("job")));
-            });
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
+            FutureTask<?> end =
+                    new FutureTask<>(() -> assertThrows(OutcomeUnknownException.class, () -> client.lock("job")));
+            Thread waiter = new Thread(end);
             waiter.start();
             awaitRequest(node);
             waiter.interrupt();
-            end.join();
+            end.get();
             assertGivenBack(node);
         }
     }
@@ -137,7 +145,7 @@ class LockTest {
     @Test
     void when_aLockIsNotWantedAnyMore_then_evenAClosedClientReleasesIt() throws Exception {
         try (FakeNode node = new FakeNode(SILENCE, GRANTED)) {
-            TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri());
+            TrivetClient client = Clients.of(clock, TIMEOUT, node.uri());
             var lock = client.async().tryLock("job", Duration.ZERO, o -> {});
             awaitRequest(node);
             lock.cancel(false);
@@ -174,7 +182,7 @@ class LockTest {
     @Test
     void when_aLeaseIsNotWantedAnyMore_then_itIsEnded() throws Exception {
         try (FakeNode node = new FakeNode(SILENCE, answer(201, "{\"id\":\"17\"}"));
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri())) {
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
             var lease = client.async().lease(Duration.ofMinutes(1));
             String once = node.take().headers().get("idempotency-key");
             lease.cancel(false);
@@ -187,27 +195,32 @@ class LockTest {
     @Test
     void when_aClientIsClosed_then_theThreadsOfTheJdksClientEndToo() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
+        server.createContext("/", exchange -> {
+            exchange.getResponseHeaders().add("ETag", "\"7\"");
+            exchange.getResponseHeaders().add("Kv-Revision", "7");
+            exchange.sendResponseHeaders(204, -1);
+        });
         server.start();
         ThreadGroup group = new ThreadGroup("one client");
-        Thread program = new Thread(group, () -> {
+        FutureTask<Long> program = new FutureTask<>(() -> {
             URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            try (TrivetClient client = Clients.of(Duration.ofSeconds(30), node)) {
-                client.put("a", "1");
+            try (TrivetClient client = Clients.of(TIMEOUT, node)) {
+                return client.put("a", "1");
             }
         });
-        program.start();
-        program.join();
-        while (group.activeCount() > 0) {
-            Thread.sleep(10);
+        try {
+            new Thread(group, program).start();
+            assertEquals(7, program.get());
+            Eventually.holds(() -> group.activeCount() == 0);
+        } finally {
+            server.stop(0);
         }
-        server.stop(0);
     }
 
     @Test
     void when_theClientIsClosed_then_itsLocksAreLost_andItsThreadsEnd() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED, SILENCE)) {
-            TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri());
+            TrivetClient client = Clients.of(TIMEOUT, node.uri());
             Lock lock = client.lock("job");
             var pending = client.async().put("a", "1", o -> {});
             node.take();

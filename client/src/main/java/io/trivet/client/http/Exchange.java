@@ -44,13 +44,13 @@ final class Exchange {
     private final Transport transport;
     private final Call call;
     private final long waitNanos;
-    private final long start = System.nanoTime();
+    private final long start;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
 
     private volatile @Nullable Request sending;
 
     /** Since when there was nothing but failures. */
-    private long failingSince = start;
+    private long failingSince;
 
     private int attempts;
     private volatile boolean isUnsure;
@@ -65,6 +65,8 @@ final class Exchange {
     Exchange(Transport transport, Call call) {
         this.transport = transport;
         this.call = call;
+        this.start = transport.nanoTime();
+        this.failingSince = start;
         this.waitNanos = nanos(call.wait);
         answer.whenComplete((given, failure) -> {
             Request current = sending;
@@ -90,7 +92,7 @@ final class Exchange {
         }
         URI node = next != null ? next : transport.nodes().current();
         next = null;
-        long now = System.nanoTime();
+        long now = transport.nanoTime();
         long left = failingSince + nanos(call.timeout) - now;
         if (left <= 0) {
             end(
@@ -123,8 +125,8 @@ final class Exchange {
                 return;
             }
             boolean isOver = isPart && failure != null && cause(failure) instanceof CancellationException;
-            if (isOver || (!held.isZero() && System.nanoTime() - now > time.toNanos())) {
-                failingSince = System.nanoTime(); // it was well until now
+            if (isOver || (!held.isZero() && transport.nanoTime() - now > time.toNanos())) {
+                failingSince = transport.nanoTime(); // it was well until now
             }
             if (isOver) {
                 isUnsure |= call.kind != Call.Kind.READ && request.stop();
@@ -222,7 +224,7 @@ final class Exchange {
 
     private void pause(long millis) {
         Duration pause = Duration.ofMillis(millis);
-        if (last != null && System.nanoTime() + pause.toNanos() - failingSince > nanos(call.timeout)) {
+        if (last != null && transport.nanoTime() + pause.toNanos() - failingSince > nanos(call.timeout)) {
             end(last);
         } else {
             transport.after(pause, this::attempt);

@@ -58,7 +58,7 @@ public final class Renewal {
 
     /** The last tenth is for those who have to stop what they do. */
     private long left() {
-        return sentNanos + ttlNanos / 10 * 9 - System.nanoTime();
+        return sentNanos + ttlNanos / 10 * 9 - transport.nanoTime();
     }
 
     /** How long a request about it makes sense. */
@@ -71,7 +71,7 @@ public final class Renewal {
         Future<?> before = expiry;
         expiry = transport.after(Duration.ofNanos(Math.max(0, left())), this::expire);
         before.cancel(false);
-        schedule(ttlNanos / 3 - (System.nanoTime() - sent));
+        schedule(ttlNanos / 3 - (transport.nanoTime() - sent));
     }
 
     private void schedule(long nanos) {
@@ -97,7 +97,7 @@ public final class Renewal {
         if (stopped || lost.isDone()) {
             return;
         }
-        long sent = System.nanoTime();
+        long sent = transport.nanoTime();
         renew.apply(timeout()).whenComplete((result, failure) -> {
             if (result == Result.DONE) {
                 renewed(sent);

@@ -10,9 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,7 +35,7 @@ public final class Transport implements AutoCloseable {
     private final boolean repeats;
     private final boolean failsFast;
     private final ThreadPoolExecutor executor;
-    private final ScheduledThreadPoolExecutor scheduler;
+    private final Clock clock;
     private final HttpClient http;
     private final Hosts hosts;
     private final Gate gate;
@@ -63,15 +61,23 @@ public final class Transport implements AutoCloseable {
             Supplier<String> token,
             boolean repeats,
             boolean failsFast) {
+        this(nodes, tls, connectTimeout, token, repeats, failsFast, new SystemClock(Transport::newThread));
+    }
+
+    /** The same with another clock, which is stopped when this is closed. */
+    public Transport(
+            List<URI> nodes,
+            @Nullable SSLContext tls,
+            Duration connectTimeout,
+            Supplier<String> token,
+            boolean repeats,
+            boolean failsFast,
+            Clock clock) {
         this.nodes = new Nodes(nodes);
+        this.clock = clock;
         this.token = token;
         this.repeats = repeats;
         this.failsFast = failsFast;
-        ThreadFactory threads = task -> {
-            Thread thread = new Thread(task, "trivet-client");
-            thread.setDaemon(true);
-            return thread;
-        };
         // What is left to do once the client is closed, which is little, is done by the calling thread.
         executor = new ThreadPoolExecutor(
                 0,
@@ -79,10 +85,8 @@ public final class Transport implements AutoCloseable {
                 10,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                threads,
+                Transport::newThread,
                 (task, pool) -> task.run());
-        scheduler = new ScheduledThreadPoolExecutor(1, threads);
-        scheduler.setRemoveOnCancelPolicy(true);
         gate = new Gate(MAX_CALLS, MAX_WAITING_CALLS, executor);
         Map<String, String> names = new ConcurrentHashMap<>();
         http = HttpClient.newBuilder()
@@ -93,6 +97,12 @@ public final class Transport implements AutoCloseable {
                 .executor(executor)
                 .build();
         hosts = new Hosts(http, this, names);
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "trivet-client");
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** The answer, whatever it is. Cancelling the future ends the call. It fails only if the request cannot be sent at all. */
@@ -170,11 +180,12 @@ public final class Transport implements AutoCloseable {
 
     /** Runs something later, in a thread that may be kept busy. */
     public Future<?> after(Duration delay, Runnable task) {
-        try {
-            return scheduler.schedule(() -> executor.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) { // the client is closed
-            return CompletableFuture.completedFuture(null);
-        }
+        return clock.after(delay, () -> executor.execute(task));
+    }
+
+    /** The time of this client's {@link Clock}. */
+    public long nanoTime() {
+        return clock.nanoTime();
     }
 
     /** Has the next calls go to another node. */
@@ -223,7 +234,7 @@ public final class Transport implements AutoCloseable {
         if (users.decrementAndGet() > 0) {
             return;
         }
-        scheduler.shutdownNow();
+        clock.stop();
         if (http instanceof AutoCloseable closeable) { // since JDK 21
             executor.execute(() -> close(closeable));
         } else {

@@ -1,0 +1,38 @@
+package io.trivet.client.http;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/** The machine's monotonic clock, with one thread for the timers. */
+final class SystemClock implements Clock {
+    private final ScheduledThreadPoolExecutor timers;
+
+    SystemClock(ThreadFactory threads) {
+        timers = new ScheduledThreadPoolExecutor(1, threads);
+        timers.setRemoveOnCancelPolicy(true);
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Future<?> after(Duration delay, Runnable task) {
+        try {
+            return timers.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) { // it is stopped
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    @Override
+    public void stop() {
+        timers.shutdownNow();
+    }
+}
