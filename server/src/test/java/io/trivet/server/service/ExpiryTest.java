@@ -1,6 +1,7 @@
 package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +15,7 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.RecordedLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -95,8 +97,19 @@ class ExpiryTest {
     @Test
     void when_theStoreIsClosed_then_itIsPutOff() {
         put("a", 500);
+        store.flush();
         store.close();
+        try (RecordedLog logged = new RecordedLog(Expiry.class)) {
+            expireAt(1_501);
+            assertEquals(List.of(), logged.warningsOfThisThread());
+        }
+        assertEquals(List.of(), log.proposed);
+
+        expiry.close();
+        open();
         expireAt(1_501);
+        assertEquals(0, store.keys(), "the record expires after the restart");
+        assertFalse(log.proposed.isEmpty());
     }
 
     /** So the next leader knows what time it is. */

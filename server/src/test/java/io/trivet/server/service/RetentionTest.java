@@ -9,6 +9,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,13 +31,17 @@ class RetentionTest {
 
     @BeforeEach
     void open() {
-        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        openStore();
         byte[] bytes = {1};
-        log = new AppliedLog(store);
         for (int i = 0; i < 5_000; i++) {
             log.apply(List.of(new Command.Put(bytes, bytes, "", Condition.ALWAYS)));
         }
         store.flush();
+    }
+
+    private void openStore() {
+        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
+        log = new AppliedLog(store);
     }
 
     @AfterEach
@@ -48,7 +53,15 @@ class RetentionTest {
     @Test
     void when_theStoreIsClosed_then_itIsPutOff() {
         store.close();
+        try (RecordedLog logged = new RecordedLog(Retention.class)) {
+            compact(Duration.ZERO, Long.MAX_VALUE, true);
+            assertEquals(List.of(), logged.warningsOfThisThread());
+        }
+
+        openStore();
+        assertEquals(0, store.compactedRevision());
         compact(Duration.ZERO, Long.MAX_VALUE, true);
+        assertEquals(4_900, store.compactedRevision(), "it is compacted after the restart");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.trivet.testing;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -8,7 +9,13 @@ import org.slf4j.LoggerFactory;
 
 /** What a logger logs while a test runs, and its children. */
 public final class RecordedLog implements AutoCloseable {
-    private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
+    private final ListAppender<ILoggingEvent> appender = new ListAppender<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            event.prepareForDeferredProcessing(); // or it would name the thread that asks
+            super.append(event);
+        }
+    };
     private final Logger logger;
 
     public RecordedLog(Class<?> type) {
@@ -28,6 +35,16 @@ public final class RecordedLog implements AutoCloseable {
         synchronized (appender) {
             return List.copyOf(appender.list);
         }
+    }
+
+    /** The warnings and errors that the calling thread has logged: other tests may use the same logger. */
+    public List<String> warningsOfThisThread() {
+        return events().stream()
+                .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+                .filter(event ->
+                        event.getThreadName().equals(Thread.currentThread().getName()))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
     }
 
     public void clear() {

@@ -1,5 +1,7 @@
 package io.trivet.bench.etcd;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.trivet.torture.workload.Seed;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -54,7 +56,12 @@ class EtcdDifferenceIT {
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_theClientOfALargeDeletionLeaves_then_theOldRecordsGo(String system) {
-        with(system, Neighbours::leaveADeletion);
+        with(system, clients -> {
+            boolean isAtomic = system.equals("etcd"); // no write falls into its deletion
+            for (int attempt = 1; !clients.leaveADeletion("large" + attempt) && !isAtomic; attempt++) {
+                assertTrue(attempt < 5, "each deletion has ended before the write");
+            }
+        });
     }
 
     @ParameterizedTest

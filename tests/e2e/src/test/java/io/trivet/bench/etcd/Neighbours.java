@@ -12,6 +12,7 @@ import io.trivet.etcd.AuthenticateResponse;
 import io.trivet.etcd.LeaseGrantResponse;
 import io.trivet.etcd.LeaseKeepAliveResponse;
 import io.trivet.etcd.LockResponse;
+import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.torture.cluster.Poll;
@@ -28,6 +29,12 @@ import java.util.stream.IntStream;
  * etcd and of a cluster alike. Used by one thread.
  */
 final class Neighbours implements AutoCloseable {
+
+    /** More than Trivet deletes at one revision. */
+    private static final int MANY_RECORDS = 110_000;
+
+    private static final int FIRST_KEY = 1_000_000;
+    private static final int PUTS_AT_ONCE = 125;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int PATIENCE_SECONDS = (int) PATIENCE.toSeconds();
     private static final int TTL = 600;
@@ -138,22 +145,33 @@ final class Neighbours implements AutoCloseable {
         }
     }
 
-    /** The client of a deletion that is too large for one revision leaves, and writes its records anew. */
-    void leaveADeletion() {
-        String value = "x".repeat(1 << 20);
-        IntStream.range(100, 170)
-                .forEach(i -> Clients.call(anybody, "Put", "key: 'large/" + i + "' value: '" + value + "'"));
-        String range = "key: 'large/' range_end: 'large0'";
+    /**
+     * The client of a deletion that is too large for one revision leaves, and writes the last record anew.
+     *
+     * @return whether the deletion went on after that write
+     */
+    boolean leaveADeletion(String prefix) {
+        for (int first = FIRST_KEY; first < FIRST_KEY + MANY_RECORDS; first += PUTS_AT_ONCE) {
+            String puts = IntStream.range(first, first + PUTS_AT_ONCE)
+                    .mapToObj(i -> "success { request_put { key: '" + prefix + "/" + i + "' } }")
+                    .collect(Collectors.joining(" "));
+            Clients.call(anybody, "Txn", puts);
+        }
+        String from = "key: '" + prefix + "/' range_end: ";
+        String range = from + "'" + prefix + "0'";
+        String last = "'" + prefix + "/" + (FIRST_KEY + MANY_RECORDS - 1) + "'";
         try (OpenStream watch = new OpenStream(anybody, "Watch")) {
-            watch.ask("create_request { key: 'large/100' }");
+            watch.ask("create_request { key: '" + prefix + "/" + FIRST_KEY + "' }");
             try (OpenStream deletion = new OpenStream(anybody, "DeleteRange")) {
                 deletion.sendLast(range);
                 assertTrue(((WatchResponse) watch.next()).getEventsCount() > 0);
             }
         }
-        Clients.call(anybody, "Put", "key: 'large/169'");
-        Poll.until("the old records are deleted", PATIENCE, () -> count("key: 'large/' range_end: 'large/169'") == 0);
-        assertEquals(1, count(range));
+        PutResponse written = (PutResponse) Clients.call(anybody, "Put", "key: " + last);
+        Poll.until("the old records are deleted", PATIENCE, () -> count(from + last) == 0);
+        RangeResponse left = (RangeResponse) Clients.call(anybody, "Range", range);
+        assertEquals(1, left.getCount());
+        return left.getHeader().getRevision() > written.getHeader().getRevision();
     }
 
     private long count(String range) {

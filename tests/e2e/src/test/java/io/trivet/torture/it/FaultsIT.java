@@ -101,13 +101,25 @@ class FaultsIT {
     }
 
     @Test
-    void when_theLeaderIsNotHeard_then_theOthersElectOneAndItHearsOfIt() {
+    void when_theLeaderIsNotHeard_then_theOthersElectOneAndItStepsDown() {
         Links links = links();
         NodeProcess mute = cluster.awaitLeader(Clusters.PATIENCE);
         Links.Loss loss = links.cut(List.of(mute), cluster.others(mute));
         try {
             cluster.awaitLeader(Clusters.PATIENCE, node -> node != mute);
             serves("mute", cluster.others(mute));
+            Poll.until(
+                    mute + " knows that it does not lead",
+                    Clusters.PATIENCE,
+                    () -> mute.client()
+                            .cluster()
+                            .filter(view -> !view.isLedBy(mute.id()))
+                            .isPresent());
+            assertNotEquals(
+                    WriteResult.APPLIED,
+                    new RecordingClient(mute, history)
+                            .put("unheard", "lost", HASTY)
+                            .writeResult());
         } finally {
             loss.heal();
         }
@@ -225,7 +237,12 @@ class FaultsIT {
     void when_aBitIsFlipped_then_theNodeRefusesOrServesAndIsReplaced() {
         Fault flip = FaultChoice.named(List.of("bitflip")).possible().get(0);
         serves("flip", cluster.nodes());
-        System.out.println("  " + run(flip, Target.FOLLOWER));
+        List<FaultEvent> events = run(flip, Target.FOLLOWER);
+        System.out.println("  " + events);
+        assertEquals(1, events.size(), events::toString);
+        assertTrue(
+                events.get(0).note().matches("bit [0-7] of byte .*; (served on|ended with exit code [46]).*"),
+                events::toString);
     }
 
     /** Strikes of one fault at the same moment, of which none may fail or find a violation. */

@@ -15,6 +15,12 @@ public record Seed(long value) {
         return announce(test, ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
     }
 
+    /** The seed of {@code -Dtrivet.seed=}, else the one that .ci/run derives from the commit, else a new one; printed either way. */
+    public static Seed ofCommit(String test) {
+        Long commit = Long.getLong("trivet.commit.seed");
+        return commit == null ? announce(test) : announce(test, commit);
+    }
+
     /** The seed of {@code -Dtrivet.seed=}, or the default one; printed either way. */
     public static Seed announce(String test, long usual) {
         Seed seed = new Seed(Long.getLong("trivet.seed", usual));
