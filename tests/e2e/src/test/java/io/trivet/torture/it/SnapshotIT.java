@@ -8,6 +8,7 @@ import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.RevisionCount;
+import io.trivet.torture.workload.PastReads;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
@@ -30,6 +31,7 @@ class SnapshotIT {
     private static final int KEYS = 300;
     private static final int KILLS = Rounds.count(2);
     private static final int LONGEST_LIFE_MILLIS = 1500;
+    private static final int PAST_READS = 3000;
     private static final String LOADED = "loaded the snapshot";
     private static History history;
 
@@ -41,7 +43,8 @@ class SnapshotIT {
         history = new History(); // not that of the first run, if the class is repeated
         cluster = Clusters.start(ClusterSpec.of("snapshot", 3)
                 .with("raft.snapshot_log_entries", "1000")
-                .with("raft.snapshot_interval", "1s"));
+                .with("raft.snapshot_interval", "1s")
+                .with("retention.revisions", "10000000"));
     }
 
     @AfterAll
@@ -97,6 +100,9 @@ class SnapshotIT {
             load.stop();
         }
         assertHistory();
+        Verdict.assertNone(
+                "every acknowledged write can be read at its revision",
+                PastReads.check(history, cluster.nodes(), seed.stream(-2), PAST_READS));
     }
 
     /** Writes batches until the newest snapshot of the node is newer than the given one. */
