@@ -32,11 +32,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Surefire and Failsafe read these two: the tags of tests that are left out, and the options of the JVM that runs the
+    <!-- Surefire and Failsafe read these two: the tests that are left out (all with a tag), and the options of the JVM that runs the
          others. It lives for seconds, so it compiles quickly rather than well; tests format numbers as if for people who read 0 to 9. -->
-    <excludedGroups>full</excludedGroups>
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -Duser.language=en -Duser.country=US ${test.limit}</argLine>
-    <test.limit/>
+    <excludedGroups>any()</excludedGroups>
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -Duser.language=en -Duser.country=US ${test.options}</argLine>
+    <test.options/>
     <!-- Seconds until the JVM with a module's tests is killed: a test that hangs may not notice that it is interrupted. -->
     <surefire.timeout>1200</surefire.timeout>
     <failsafe.timeout>1200</failsafe.timeout>
@@ -424,6 +424,14 @@
               <!-- For MavenBuild in tests/support. Surefire cannot pass on a number without a word beside it. -->
               <trivet.maven.log>level ${session.request.loggingLevel}</trivet.maven.log>
             </systemPropertyVariables>
+            <properties>
+              <!-- Without max-pool-size, JUnit starts another class whenever one waits. -->
+              <configurationParameters>
+                junit.jupiter.execution.parallel.config.strategy = fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism = 5
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = 5
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -515,6 +523,7 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- .ci/lint checks the format. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -527,14 +536,6 @@
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -548,8 +549,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- All tests, also those with @Tag("full"); with -Dgroups=full only those. And bench, whose clients of other systems
-           nothing else needs. -->
+      <!-- All modules, and the tests of all tiers; -Dgroups=TAG selects among them. See docs/testing.md. -->
       <id>full</id>
       <modules>
         <module>bench</module>
@@ -557,18 +557,15 @@
       </modules>
       <properties>
         <excludedGroups/>
-        <!-- Of each test, instead of the one in junit-platform.properties. -->
-        <test.limit>-Djunit.jupiter.execution.timeout.default=1h</test.limit>
+        <!-- More rounds, and a longer timeout than junit-platform.properties has. -->
+        <test.options>-Dtrivet.full=true -Djunit.jupiter.execution.timeout.default=1h</test.options>
         <surefire.timeout>7200</surefire.timeout>
         <failsafe.timeout>7200</failsafe.timeout>
       </properties>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway run on JDK 21 and newer; .mvn/jvm.config opens the compiler to them. -->
+      <!-- Error Prone and NullAway double the time of the build, and need JDK 21 or newer; .mvn/jvm.config opens the compiler to them. -->
       <id>static-analysis</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
       <build>
         <plugins>
           <plugin>

@@ -10,11 +10,6 @@
   <name>Trivet bench</name>
   <description>Measures clusters, also those of other systems. Built with -Pfull alone.</description>
 
-  <properties>
-    <!-- Whatever -Dgroups says: no other run has this module's tests. -->
-    <every.test>any() | none()</every.test>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.trivet</groupId>
@@ -115,16 +110,7 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <groups>${every.test}</groups>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <groups>${every.test}</groups>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -61,10 +61,10 @@ begin_build() {
 
 end_build() { exec 9>&-; }
 
-# Builds these modules of the project. Only the profile full has all of them. The static analysis would double the time.
+# build MODULES OPTION…: builds these modules of the project, with these options of Maven.
 build() {
   command -v mvn > /dev/null || fail "there is no mvn to build with; install Maven, 3.8 or newer"
   command -v "${java}c" > /dev/null || fail "there is no compiler beside $java; install a JDK, 17 or newer"
   echo "$name: building, which takes a minute the first time" >&2
-  (cd "$root" && mvn --batch-mode --quiet -Pfull,-static-analysis -pl "$1" -am -DskipTests package >&2) || fail "the build failed"
+  (cd "$root" && mvn --batch-mode --quiet -pl "$1" -am "${@:2}" package >&2) || fail "the build failed"
 }

@@ -14,7 +14,7 @@ launch() {
   if [ "${TRIVET_BUILD:-}" != never ] && needs_build; then
     begin_build
     if needs_build; then
-      build "$module,cli"
+      build "$module,cli" -Pfull -DskipTests # bench micro and the sabotages use test classes
       touch "$built"
     fi
     end_build

@@ -70,31 +70,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- For the JVM that builds; any other starts more slowly. -->
-            <id>archive-classes</id>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <executable>${project.basedir}/../bin/trivet</executable>
-              <arguments>
-                <argument>training-run</argument>
-              </arguments>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-                <TRIVET_BUILD>never</TRIVET_BUILD>
-                <TRIVET_JAVA_OPTS/>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -102,7 +77,7 @@
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
-            <!-- Before the archive of classes, whose date tells bin/trivet whether the build is complete. -->
+            <!-- Before trivet.jar, whose date tells bin/trivet whether the build is complete. -->
             <phase>prepare-package</phase>
             <configuration>
               <includeScope>runtime</includeScope>
@@ -127,4 +102,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- For the tests, which start many nodes. Otherwise bin/trivet makes the archives when it first runs. -->
+                <id>archive-classes</id>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <executable>${project.basedir}/../bin/trivet</executable>
+                  <arguments>
+                    <argument>training-run</argument>
+                  </arguments>
+                  <environmentVariables>
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                    <TRIVET_BUILD>never</TRIVET_BUILD>
+                    <TRIVET_JAVA_OPTS/>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

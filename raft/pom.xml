@@ -46,7 +46,25 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <!-- JRaft logs as in a node. -->
+        <directory>../conf</directory>
+        <includes>
+          <include>logback.xml</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- As JRaftGlobals sets it for a node, before anything of JRaft is used. -->
+            <jraft.byte_buf.size>1048576</jraft.byte_buf.size>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -56,6 +74,13 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- Maven looks for it even when bin/trivet builds without tests. -->
+              <skip>false</skip>
+              <includes>
+                <include>**/TestMembers*</include>
+              </includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

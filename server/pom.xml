@@ -154,6 +154,10 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- Maven looks for it even when bin/trivet builds without tests. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
           <execution>
             <!-- The Java agent of docs/testing.md, section Sabotage; its one library stands beside it. -->

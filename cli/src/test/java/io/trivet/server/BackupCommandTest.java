@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class BackupCommandTest {
 
     /** A client that knows a record by its revision would take another one for it. */
     @Test
+    @Tag("gate")
     void when_aBackupIsRestoredAgain_then_noRevisionIsUsedTwice() throws Exception {
         Path file = folder.resolve("saved");
         TestNode node = new TestNode(folder.resolve("node"));
@@ -221,6 +223,7 @@ class BackupCommandTest {
 
     /** One that ends early, one that says nothing, one that sends something else: the next one is asked. */
     @Test
+    @Tag("gate")
     void when_nodesFailOnTheWay_then_theNextIsAsked() throws Exception {
         Path file = folder.resolve("saved");
         String head = "HTTP/1.1 200 OK\r\nContent-Length: ";

@@ -8,10 +8,12 @@ import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that cancels far more requests than a node's heap can hold. */
+@Tag("gate")
 class CancelledRequestsTest {
     private static final int REQUESTS = 100_000;
     private static final int AT_ONCE = 100;

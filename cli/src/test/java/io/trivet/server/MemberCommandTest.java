@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -250,6 +251,7 @@ class MemberCommandTest {
 
     /** Docker Compose makes host names with an underscore. */
     @Test
+    @Tag("gate")
     void when_proxiesAreSetAndTheHostHasAnUnderscore_then_theNodeIsAskedItself(@TempDir Path folder) throws Exception {
         String node = node(Map.of("GET", new Answer(200, WITH_NODE2)));
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 trivet_node1\n");

@@ -187,6 +187,7 @@ class SessionCommandTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theLockIsLost_then_allThatWasStartedIsKilled() throws Exception {
         String script = "trap '' TERM; sleep 60 & echo $! > " + folder + "/pid; wait; sleep 60";
         CompletableFuture<Ended> lock = runBeside("lock", "lost/a", "--ttl", "5s", "--", "sh", "-c", script);
@@ -205,7 +206,7 @@ class SessionCommandTest {
 
     /** bin/trivet sends SIGVTALRM for SIGQUIT, which a JVM keeps for itself. */
     @Test
-    @Tag("full") // CI runs the others on a terminal
+    @Tag("gate") // CI runs the others on a terminal
     void when_quitComes_then_theCommandGetsIt() throws Exception {
         assumeTrue(knowsDefaultSignals(), "env cannot unblock SIGQUIT here");
         assumeFalse(isInForeground(), "a terminal sends SIGQUIT to the command itself");

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/trivet takeover} with three real nodes. */
+@Tag("gate")
 class TakeoverClusterTest {
     private static final String ROOT = "the-root-token-of-this-test-0123456789";
 

@@ -23,11 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is sent again after a failure, and what is said of it otherwise. */
+@Execution(ExecutionMode.CONCURRENT) // each test has nodes of its own, and mostly waits
 class RepeatTest {
     private static final String WRITTEN = answer(204, "", "ETag: \"7\"");
 

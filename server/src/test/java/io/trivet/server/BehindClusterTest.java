@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How many seconds the members of a real cluster are behind. */
+@Tag("gate")
 class BehindClusterTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern GAUGE = Pattern.compile("trivet_raft_behind_seconds\\{member=\"(\\w+)\"} (\\S+)");

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,7 @@ class EtcdConnectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_nothingIsAskedForLong_then_aClientThatAnswersPingsStays_andOneThatIsSilentGoes() throws Exception {
         startImpatient();
         RawGrpc silent = new RawGrpc(node.port());
@@ -178,6 +180,7 @@ class EtcdConnectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aClientReadsNothingOfAWatch_then_itIsCutOff_asAFailure_andItsOthersGoOn() throws Exception {
         startImpatient();
         int unread = watch("large");
@@ -204,6 +207,7 @@ class EtcdConnectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theNodeStops_then_clientsGoElsewhere_andWhatTheyHaveAskedIsAnswered() throws Exception {
         int slow = client.begin(RawGrpc.PUT); // the node waits for the rest of it, and so for this test
         int watch = watch("k");

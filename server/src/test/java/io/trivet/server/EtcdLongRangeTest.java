@@ -194,7 +194,7 @@ class EtcdLongRangeTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("gate")
     void when_hundredsOfClientsReadNothing_then_othersGetTheirAnswers_andSoDoTheyOnceTheyRead() throws Exception {
         try (RawGrpc quiet = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {

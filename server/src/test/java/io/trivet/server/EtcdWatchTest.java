@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,7 @@ class EtcdWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void when_progressIsAskedFor_then_allUpToItWasToldBefore() throws Exception {
         create(prefix("progress/"));
         create(prefix("progress/1"));
@@ -109,6 +111,7 @@ class EtcdWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aWatchIsQuiet_then_itsClientHearsHowFarItIs() throws Exception {
         long created =
                 create(prefix("quiet/").setProgressNotify(true)).getHeader().getRevision();
@@ -325,6 +328,7 @@ class EtcdWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aWatchIsQuietForLong_then_itsClientHearsHowFarItIs_beforeThatIsForgotten(@TempDir Path other)
             throws Exception {
         try (TestNode small = new TestNode(other, "retention.revisions=40");

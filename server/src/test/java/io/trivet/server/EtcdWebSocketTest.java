@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The streams of etcd's gateway over WebSocket. */
-@Tag("full")
+@Tag("gate")
 class EtcdWebSocketTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ROOT = "root-token-of-this-test-0123456789";
@@ -239,7 +239,6 @@ class EtcdWebSocketTest {
     }
 
     @Test
-    @Tag("full")
     void when_theIdleTimeoutIsOver_then_aQuietWatchGoesOn_andOneThatIsNotReadIsCutOff() throws Exception {
         try (TestNode impatient = start("impatient", "http.idle_timeout=2s", "http.slow_request=0ms");
                 RawWebSocket client = watch(impatient, "quiet", AS_ROOT)) {

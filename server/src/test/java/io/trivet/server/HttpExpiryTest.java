@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -237,6 +238,7 @@ class HttpExpiryTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aLeaseIsFull_then_itTakesNoMore() throws Exception {
         String lease = grant("1h");
         String value = "x".repeat(1_500_000);

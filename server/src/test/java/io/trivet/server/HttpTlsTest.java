@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -260,6 +261,7 @@ class HttpTlsTest {
     }
 
     @Test
+    @Tag("gate")
     void when_clientStopsDuringTheHandshake_then_itIsCutOff() throws Exception {
         start(client(TRUSTING, Version.HTTP_2), "http.request_header_timeout=2s");
         for (byte[] beginning : new byte[][] {{}, {22, 3, 1, 1, 0, 1}}) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class JavaClientClusterTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theHolderOfALockIsCutOff_then_itKnowsBeforeAnotherHasTheLock() throws Exception {
         try (Relay relay = new Relay(ports);
                 TrivetClient holder = client(List.of(relay.port()));

@@ -44,6 +44,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -232,6 +233,7 @@ class JavaClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aLeaseIsKeptAlive_then_itsRecordsStayUntilItIsClosed() throws Exception {
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
         Lease lease = client.lease(Duration.ofSeconds(10));

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class LockClusterTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theLeaderChanges_then_theLockHasOneHolderAtATime() throws Exception {
         var clients = Executors.newFixedThreadPool(CLIENTS);
         List<CompletableFuture<Void>> counting = new ArrayList<>();

@@ -26,6 +26,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who may take part: forming a cluster, joining it, leaving it, and coming back without one's data. */
@@ -89,6 +90,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_aMemberObserves_then_itServesEverything_andCountsInNoMajority() throws Exception {
         startAll("n1", "n2", "n3");
         put("n1", "k", "before");
@@ -111,6 +113,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_anObserverIsPromoted_then_itVotes_untilItIsDemoted() throws Exception {
         startAll("n1", "n2", "n3");
         assertEquals(201, addObserver("n1", "n4").status());
@@ -146,6 +149,7 @@ class MembershipTest extends ChangingCluster {
 
     /** With the leader it is a majority of three, and not of four; see {@code ReadQuestions}. */
     @Test
+    @Tag("gate")
     void when_followerIsRead_then_itsQuestionConfirmsTheLeader_unlessThereAreFourVoters() throws Exception {
         startAll("n1", "n2", "n3");
         await(this::isAnsweredAtOnce);
@@ -175,6 +179,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_aNodesBuildIsOlderThanTheCluster_then_itCannotJoin() throws Exception {
         startAll("n1");
         await(() -> JSON.readTree(get("n1", "/v1/cluster").body()).path("level").asInt() == Level.NEWEST);
@@ -232,6 +237,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_followerIsCutOffWhileItIsRemoved_then_itLearnsItLater() throws Exception {
         startAll("n1", "n2", "n3");
         String gone = leader("n1").equals("n3") ? "n2" : "n3";
@@ -242,6 +248,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_quorumWouldBeLost_then_removalIsRefused() throws Exception {
         startAll("n1", "n2", "n3");
         String leader = leader("n1");
@@ -277,6 +284,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_mostMembersComeBackEmpty_then_theyDoNotFormAnotherCluster() throws Exception {
         startAll("n1", "n2", "n3");
         put("n1", "k", "v");
@@ -294,6 +302,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_changeIsUnderWay_then_anotherIsRefused() throws Exception {
         startAll("n1");
         address("n2");
@@ -310,6 +319,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_addressIsNotTheOneThatTheClusterKnows_then_theNodeSaysWhatToDo() throws Exception {
         startAll("n1", "n2", "n3");
         stop("n3");
@@ -334,6 +344,7 @@ class MembershipTest extends ChangingCluster {
 
     /** JRaft alone refuses the newcomer a pre-vote, and the one that was down has too little to lead itself. */
     @Test
+    @Tag("gate")
     void when_memberWasDownWhileAnotherCame_then_bothAreAMajorityAllTheSame() throws Exception {
         startAll("n1", "n2", "n3");
         stop("n3");
@@ -352,6 +363,7 @@ class MembershipTest extends ChangingCluster {
 
     /** Every place where JRaft writes a member's address and reads it again, in each form that one may be given. */
     @Test
+    @Tag("gate")
     void when_membersHaveIpv6Addresses_then_theyAreACluster() throws Exception {
         assumeTrue(hasIpv6());
         snapshotLogEntries = 5;
@@ -412,6 +424,7 @@ class MembershipTest extends ChangingCluster {
 
     /** A snapshot from between its addition and its joining is all that its store has of the members then. */
     @Test
+    @Tag("gate")
     void when_aNewMemberCrashesSoonAfterItHasJoined_then_itComesBack() throws Exception {
         snapshotLogEntries = 10;
         startAll("n1");
@@ -429,6 +442,7 @@ class MembershipTest extends ChangingCluster {
 
     /** Its snapshot lists the member that it has replaced, and the crash takes from its store all that came later. */
     @Test
+    @Tag("gate")
     void when_aReplacedMemberCrashesSoonAfterItHasJoined_then_itComesBack() throws Exception {
         snapshotLogEntries = 20;
         startAll("n1");

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class QuietClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_answersAreNotRead_then_othersGetTheirsSoon() throws Exception {
         assertEquals(201, put("large", "x".repeat(MIB)));
         RawHttp2 client = connect();
@@ -105,6 +107,7 @@ class QuietClientTest {
 
     /** Together they take all memory that there is for long messages. */
     @Test
+    @Tag("gate")
     void when_watchesAreNotRead_then_theyAreCutOff_andOthersHearOfTheChange() throws Exception {
         RawHttp2 client = connect();
         int watches = 70;
@@ -121,6 +124,7 @@ class QuietClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_connectionsAreIdle_then_aProbeGetsThrough_andTheyAreClosed() throws Exception {
         node.close();
         start("impatient", "3s");

@@ -108,6 +108,7 @@ class RequestLoadTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aListIsLarge_then_theLineNamesTheStore() throws Exception {
         for (int i = 0; i < 12; i++) {
             String page = "listed/" + i + "/";
@@ -182,7 +183,7 @@ class RequestLoadTest {
         }
     }
 
-    @Tag("full")
+    @Tag("release:elections")
     @Test
     void when_thereIsNoMajority_then_theLineNamesTheLeader() throws Exception {
         Path data = Files.createDirectory(folder.resolve("cluster"));

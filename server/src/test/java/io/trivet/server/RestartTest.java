@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("gate")
     void when_nodeStops_then_requestsUnderWayAreAnsweredAndNewOnesRefused() throws Exception {
         TestNode node = new TestNode(folder);
         node.awaitReady();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Raft;
+import io.trivet.testing.Rounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ class SlowElectionTest {
     void when_theElectionTakesLongerThanItsTimeout_then_theNodeStarts(@TempDir Path folder) throws Exception {
         NodeConfig config = config(folder);
         List<String> fatal = new CopyOnWriteArrayList<>();
-        for (int i = 0; i < 25; i++) {
+        for (int i = 0; i < Rounds.count(5, 25); i++) {
             Node.start(config, (message, cause) -> fatal.add(message)).close();
         }
         assertEquals(List.of(), fatal);

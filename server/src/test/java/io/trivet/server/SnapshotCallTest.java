@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class SnapshotCallTest {
     }
 
     @Test
+    @Tag("gate")
     void when_clientGoesAway_then_nothingIsLeftBehind() throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();
@@ -136,6 +138,7 @@ class SnapshotCallTest {
 
     /** The alert for old backups relies on it. */
     @Test
+    @Tag("gate")
     void when_clientTakesAWholeBackup_then_theNodeTellsWhenAndHowLongItTook() throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Rounds;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Random;
@@ -24,7 +25,7 @@ class SpaceTest {
     void when_theStoreIsFull_then_writesAreRefusedUntilSomethingIsDeleted() throws Exception {
         try (TestNode node = new TestNode(folder, "limits.max_store=8MiB", "storage.write_buffer=1MiB")) {
             node.awaitLevel(Level.NEWEST);
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < Rounds.count(1, 3); round++) {
                 int keys = 0;
                 HttpResponse<String> refusal = put(node, keys);
                 for (long end = System.nanoTime() + PATIENCE; refusal.statusCode() < 300; refusal = put(node, ++keys)) {

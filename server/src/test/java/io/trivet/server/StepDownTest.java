@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader steps down because an operator asks for it, while clients write at all nodes. */
+@Tag("gate")
 class StepDownTest {
     private static final int WRITERS = 8 * TestCluster.MEMBERS;
     private static final int ROUNDS = 12;

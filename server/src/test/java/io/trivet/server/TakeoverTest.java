@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The members that are left become a cluster of their own. The voters are called a, and the observers b. */
@@ -92,6 +93,7 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_oneVoterIsLeftAndHasCrashed_then_itIsAClusterOfOneWithItsWholeLog() throws Exception {
         startAll("a1", "a2");
         write("a1", "k", "acknowledged");
@@ -110,6 +112,7 @@ class TakeoverTest extends ChangingCluster {
 
     /** The decision is on the source's disk alone, and its first attempt at the log ended before the data folder has noted that. */
     @Test
+    @Tag("gate")
     void when_allCrashRightAfterTheDecision_then_theTakeoverFinishesByItself() throws Exception {
         startSites(List.of("a1"), List.of("b1", "b2", "b3"));
         write("a1", "k", "before");
@@ -140,6 +143,7 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_theSourceIsLostRightAfterItsDecision_then_theOthersTakeOverFromIt() throws Exception {
         startSites(List.of("a1"), List.of("b1", "b2"));
         write("a1", "k", "v");
@@ -164,6 +168,7 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_othersHaveTakenOverWithoutHearingOfTheDecision_then_itsSourceEnds() throws Exception {
         startSites(List.of("a1"), List.of("b1", "b2"));
         stopAll();
@@ -177,6 +182,7 @@ class TakeoverTest extends ChangingCluster {
 
     /** Its own log is empty, and its configuration does not have the source as a voter. */
     @Test
+    @Tag("gate")
     void when_aMemberHasOnlyASnapshot_then_itVotesForTheSource() throws Exception {
         startSites(List.of("a1"), List.of("b1", "b2"));
         stop("b2");
@@ -204,6 +210,7 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_theOldSiteIsBackAndLostAgain_then_theSameNamesMakeASecondTakeover() throws Exception {
         startSites(List.of("a1"), List.of("b1"));
         stop("a1");
@@ -225,6 +232,7 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_theOldMajorityRanOnItsOwn_then_itEndsOnceItReachesTheNewCluster() throws Exception {
         startSites(List.of("a1"), List.of("b1"));
         stop("a1");
@@ -240,6 +248,7 @@ class TakeoverTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_tokensAreOn_then_aTakeoverNeedsOneThatMayOperate() throws Exception {
         startSites(List.of("a1"), List.of("b1"));
         stopAll();

@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of docs/security.md by which a cluster turns on TLS between its members, while it serves. */
+@Tag("gate")
 class TlsChangeoverTest {
     @TempDir
     private Path folder;

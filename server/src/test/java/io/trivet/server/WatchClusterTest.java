@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class WatchClusterTest {
     }
 
     @Test
+    @Tag("gate")
     void when_recordsChangeAtRandom_then_theWatchersMapEqualsAListWheneverItHasAnId() throws Exception {
         CompletableFuture<Void> writer = CompletableFuture.runAsync(this::write, OwnThread::run);
         Map<String, String> map = new TreeMap<>();

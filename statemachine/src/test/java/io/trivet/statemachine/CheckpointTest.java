@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ class CheckpointTest {
     }
 
     @Test
+    @Tag("gate")
     void when_anyFileIsDamaged_then_verifyNamesIt() throws IOException {
         Path checkpoint;
         try (Store source = filled(open("source"))) {

@@ -13,10 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process, killed with SIGKILL again and again, always finds the store as some earlier entry left it. */
+@Tag("gate")
 class KillTest {
     private static final int KILLS = 3;
     private static final int LOG_SIZE = 60_000;

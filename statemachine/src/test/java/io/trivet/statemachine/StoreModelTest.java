@@ -53,7 +53,7 @@ class StoreModelTest {
     }
 
     @RepeatedTest(2)
-    @Tag("full")
+    @Tag("release:stress")
     void when_moreRandomLogsAreApplied_then_storeAndModelAgree() throws IOException {
         when_randomLogIsApplied_then_storeAndModelAgree();
     }

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
@@ -244,6 +245,7 @@ class StoreTest {
     }
 
     @Test
+    @Tag("gate")
     void when_oneKeyIsOverwrittenForEver_then_storeStaysSmall() throws IOException {
         int writes = 200_000;
         int kept = 1_000;

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one transaction may do is bounded, as all others wait for it. */
+@Tag("gate")
 class TransactionLimitsTest {
     private static final int RECORDS = 100_001;
     private static final Operation LIST = new Operation.ListRange(KeyRange.ALL, 1, false, true);

@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bin/bench} against real nodes. No figure decides: what it read must be right, and nothing may fail. */
+@Tag("release:bench")
 class BenchIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -7,9 +7,11 @@ import io.trivet.torture.cluster.Tool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command line as a process of its own, without a shell. */
+@Tag("gate")
 class BenchTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

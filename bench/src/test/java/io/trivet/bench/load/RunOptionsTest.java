@@ -7,10 +7,12 @@ import io.trivet.bench.load.generator.Mix;
 import io.trivet.torture.options.UsageException;
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("gate")
 class RunOptionsTest {
 
     private static RunOptions parse(String line) throws UsageException {

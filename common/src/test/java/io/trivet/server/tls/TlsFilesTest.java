@@ -15,6 +15,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -130,6 +131,7 @@ class TlsFilesTest {
     }
 
     @Test
+    @Tag("gate")
     void when_othersCannotAcceptTheNewCertificate_then_theOldOneIsKept() throws Exception {
         List<String> hosts = List.of("localhost");
         Duration day = Duration.ofDays(1);

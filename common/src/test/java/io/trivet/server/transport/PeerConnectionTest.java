@@ -12,6 +12,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Rounds;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -138,7 +139,7 @@ class PeerConnectionTest {
     void when_answerComesAtOnce_then_itIsToldOnTheIoThreadAllTheSame() throws Exception {
         connect();
         Set<String> tellers = ConcurrentHashMap.newKeySet();
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Rounds.count(2_000, 20_000); i++) {
             CompletableFuture<Void> told = new CompletableFuture<>();
             connection.ask(new Message(1, new byte[0]), LONG, (answer, failure) -> {
                 tellers.add(failure == null ? Thread.currentThread().getName() : failure.toString());

@@ -41,7 +41,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("release:stress")
     void when_muchIsDone_then_theLogHasWhatItMustHave() throws IOException {
         doAnything(1_500);
     }

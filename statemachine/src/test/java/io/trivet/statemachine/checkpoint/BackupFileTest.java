@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class BackupFileTest {
     }
 
     @Test
+    @Tag("gate")
     void when_fileIsCutAnywhere_then_itIsRefused() throws IOException {
         List<Integer> cuts = new ArrayList<>();
         for (int cut = 0; cut < partStart(0); cut++) {
@@ -154,6 +156,7 @@ class BackupFileTest {
     }
 
     @Test
+    @Tag("gate")
     void when_anyBitIsFlipped_then_fileIsRefused() throws IOException {
         for (int at = 0; at < partStart(0); at++) {
             requireFlipRefused(at, at);

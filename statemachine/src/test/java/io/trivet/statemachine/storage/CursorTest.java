@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class CursorTest {
     }
 
     @Test
+    @Tag("gate")
     void when_rowsComeAndGo_then_cursorsFindThoseThatAreThere() throws Exception {
         long seed = Long.getLong("trivet.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         ExecutorService threads = Executors.newFixedThreadPool(2);

@@ -7,8 +7,10 @@ import io.trivet.bench.load.measure.Spread;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class ComparisonTest {
 
     private final Comparison comparison = new Comparison();

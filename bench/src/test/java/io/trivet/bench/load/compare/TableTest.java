@@ -6,8 +6,10 @@ import io.trivet.bench.load.compare.Comparison.Figures;
 import io.trivet.bench.load.measure.Spread;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class TableTest {
     @Test
     void when_theGeneratorIsBusy_then_theTableSaysThatItIsTheLimit() {

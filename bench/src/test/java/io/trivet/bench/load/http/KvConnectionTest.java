@@ -26,11 +26,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The connection against a server that sends what it is told, byte by byte. */
+@Tag("gate")
 class KvConnectionTest {
 
     private static final byte[] KEY = "bench-0000000001".getBytes(StandardCharsets.US_ASCII);

@@ -32,9 +32,11 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calls as a server sees them, which has three records and refuses each update. */
+@Tag("gate")
 class ApiServerConnectionTest {
 
     private static final int PAGE = 2;

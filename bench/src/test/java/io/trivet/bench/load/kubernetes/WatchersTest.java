@@ -11,8 +11,10 @@ import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class WatchersTest {
 
     private final Ledger ledger = new Ledger(new Keyspace(10, 64));

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class RequestCountsTest {
     }
 
     @Test
+    @Tag("gate")
     void when_thereAreManyRequests_then_fewAreLookedAt_andTheRatesAreRight() throws Exception {
         ManualScheduler scheduler = new ManualScheduler();
         RequestCounts counts = new RequestCounts(scheduler);

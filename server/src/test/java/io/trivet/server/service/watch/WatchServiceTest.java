@@ -49,6 +49,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,6 +242,7 @@ class WatchServiceTest {
 
     /** As after SIGSTOP and SIGCONT, or when a virtual machine was moved. */
     @Test
+    @Tag("gate")
     void when_theNodeStoodStill_then_itsWatchesOutlastThat() throws Exception {
         WatchRequest request =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.NOW, 0, false, 9);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster answers as etcd does, but for {@link KnownDifference#ALL}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("gate")
 class EtcdDifferenceIT {
 
     /** The comparisons come first: they want systems that never had users, and count their revisions alike. */

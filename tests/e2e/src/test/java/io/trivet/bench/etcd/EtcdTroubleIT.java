@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** While a member is in trouble, clients of a cluster see what those of etcd see. */
-@Tag("full")
+@Tag("release:etcd-trouble")
 class EtcdTroubleIT {
 
     private static final Path FOLDER = Path.of("target", "it", "trouble");

@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tests the comparison: two etcds do not differ, unless one of them is made to lie. */
+@Tag("release:etcd-comparison")
 class EtcdTwiceIT {
 
     private static final int LIES = 30;

@@ -34,9 +34,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node has of etcd beside its calls: streams over WebSocket, and metrics. Each is compared with a real etcd. */
+@Tag("release:etcd-comparison")
 class EtcdWebSocketAndMetricsIT {
 
     private static final Path FOLDER = Path.of("target", "it");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/etcd.md. */
-@Tag("full")
+@Tag("release:etcd-clients")
 class EtcdPageIT {
     private static final String PAGE = "docs/etcd.md";
     private static final String WRITES =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three voters are lost under load, and the takeover of the third is killed once. Clients of etcd know all three. */
-@Tag("full")
+@Tag("release:takeover")
 class EtcdctlTakeoverIT {
     private static final String TTL = "600";
     private static final String COMPACTED = "required revision has been compacted";

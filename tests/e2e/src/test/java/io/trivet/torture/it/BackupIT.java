@@ -3,6 +3,7 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.testing.Rounds;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups saved under load, each restored into a cluster of its own and compared with what the clients were told. */
-@Tag("full")
+@Tag("release:backup")
 class BackupIT {
 
     private static final int ROUNDS = Rounds.count(1);

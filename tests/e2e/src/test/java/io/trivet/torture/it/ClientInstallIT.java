@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The section Install of docs/java.md: a program outside of the checkout gets the client from Maven, and uses it. */
-@Tag("full")
+@Tag("release:clients")
 class ClientInstallIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -79,16 +79,9 @@ class ClientInstallIT {
         return block.group(1);
     }
 
-    /** The build that runs this test has checked the same code with Error Prone. */
     private static void maven(Path repository, Path pom, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                "mvn",
-                "--batch-mode",
-                "--quiet",
-                "-P-static-analysis",
-                "-Dmaven.repo.local=" + repository,
-                "-f",
-                pom.toString()));
+        List<String> command = new ArrayList<>(
+                List.of("mvn", "--batch-mode", "--quiet", "-Dmaven.repo.local=" + repository, "-f", pom.toString()));
         command.addAll(List.of(arguments));
         Tool.run(LIMIT, Clusters.QUICK_MAVEN, command).checked();
     }

@@ -30,6 +30,7 @@ class ClusterCommandIT {
     }
 
     @Test
+    @Tag("gate")
     void when_twoStartAtOnce_then_oneStartsAndTheOtherFindsThatAllRun() throws IOException {
         checkout = Checkout.withServer(root);
         CompletableFuture<Tool> other = CompletableFuture.supplyAsync(() -> cluster("start"), Threads::run);
@@ -54,7 +55,7 @@ class ClusterCommandIT {
 
     /** {@code ps} is no help: it may be missing, or cut its lines. */
     @Test
-    @Tag("full")
+    @Tag("release:scripts")
     void when_nodesRun_then_allCommandsKnow() throws IOException {
         checkout = Checkout.withPlayers(root);
         cluster("start").checked();
@@ -76,7 +77,7 @@ class ClusterCommandIT {
 
     /** As {@code timeout} does to a script when its time is over. */
     @Test
-    @Tag("full")
+    @Tag("release:scripts")
     void when_theGroupOfTheStartIsEnded_then_theNodesRunOn() throws IOException {
         checkout = Checkout.withPlayers(root);
         String script = "set -m; bin/cluster start & wait $!; kill -TERM -- -$!; true";
@@ -91,7 +92,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("full")
+    @Tag("release:scripts")
     void when_aNodeWasStartedByHand_then_itsDataStays() throws IOException {
         checkout = Checkout.withPlayers(root);
         Process node = startByHand(checkout);
@@ -105,7 +106,7 @@ class ClusterCommandIT {
 
     /** As after a reboot, when the id that was noted is somebody else's. */
     @Test
-    @Tag("full")
+    @Tag("release:scripts")
     void when_anotherProcessHasTheIdOfANode_then_itIsLeftAlone(@TempDir Path elsewhere) throws IOException {
         checkout = Checkout.withPlayers(root);
         Checkout others = Checkout.withPlayers(elsewhere);
@@ -122,7 +123,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("full")
+    @Tag("release:scripts")
     void when_configurationsAreWrittenInOtherWays_then_theyMeanTheSame() throws IOException {
         checkout = Checkout.withPlayers(root);
         int raft = checkout.ports().get(0);
@@ -169,7 +170,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("full")
+    @Tag("release:scripts")
     void when_environmentsDiffer_then_nodesAreAskedDirectlyAndLogsArePrivate() throws IOException {
         checkout = Checkout.withPlayers(root);
         Map<String, String> environment = Map.of(

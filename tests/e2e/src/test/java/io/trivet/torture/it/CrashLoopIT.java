@@ -2,6 +2,7 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.Rounds;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGKILL of a single node at random moments, over and over, with snapshots in between. */
-@Tag("full")
+@Tag("release:crashes")
 class CrashLoopIT {
 
     private static final int CYCLES = Rounds.count(10);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three machines are destroyed, and the commands of docs/backup.md bring the cluster back from the third. */
-@Tag("full")
+@Tag("release:backup")
 class DisasterIT {
 
     private static final String PAGE = "docs/backup.md";

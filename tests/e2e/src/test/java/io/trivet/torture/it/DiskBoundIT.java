@@ -2,6 +2,7 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.Rounds;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.DiskUse;
 import io.trivet.torture.cluster.LocalCluster;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same keys, overwritten for long: the data folder stays below the bound that docs/disk-and-memory.md derives. */
-@Tag("full")
+@Tag("release:limits")
 class DiskBoundIT {
 
     private static final int IN_FLIGHT = 16;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/operations.md for encrypted backups, with a folder in place of an object store. */
-@Tag("full")
+@Tag("release:backup")
 class EncryptedBackupIT {
     private static final Page PAGE = Page.section("docs/operations.md", "Encrypted backups");
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that was frozen while the others went on must not answer from what it remembers. */
-@Tag("full")
+@Tag("release:elections")
 class FrozenLeaderIT {
 
     private static final int ROUNDS = 2;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Another program takes the inodes of a node's disk, which has free bytes all the while. */
-@Tag("full")
+@Tag("release:limits")
 class InodesIT {
 
     @Test

@@ -1,5 +1,6 @@
 package io.trivet.torture.it;
 
+import io.trivet.testing.Rounds;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower that was away past the log receives a snapshot, and kill -9 comes in the middle, on either side. */
-@Tag("full")
+@Tag("release:snapshots")
 class InterruptedInstallIT {
 
     private static final int CYCLES = Rounds.count(1);

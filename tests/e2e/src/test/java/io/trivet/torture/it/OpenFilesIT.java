@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with a low limit of open files, and clients that leak connections. */
-@Tag("full")
+@Tag("release:limits")
 @EnabledOnOs(OS.LINUX)
 class OpenFilesIT {
     private static final int LIMIT = 400;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes lose power, and nothing that they have acknowledged or need for their start. */
-@Tag("full")
+@Tag("gate")
 class PowerLossIT {
 
     private static final int ROUNDS = 2;

@@ -19,17 +19,11 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 /** Nodes of an earlier release that are replaced by today's, one at a time, while clients read and write. */
-@Tag("full")
 @Order(1) // takes the longest: begun last, it would run alone in the end
 class RollingUpgradeIT {
-    private static final String FIRST_RELEASE = "0c91bb4168519097ee03b934c8cbe533ad3db374";
-    private static final String SECOND_RELEASE = "95d12e7fe8af8743abb96fe915ba4c00dfe72754";
-    private static final String THIRD_RELEASE = "6725cacbbbbe84f2eb5cb7174ab722975e8e9e0a";
-    private static final String FOURTH_RELEASE = "eb6e410bf01ea11e6ad51904dc43317483e9b225";
     private static final int TODAYS_LEVEL = 7;
     private static final int BETWEEN_STEPS = 150;
 
@@ -40,11 +34,39 @@ class RollingUpgradeIT {
     private final History history = new History();
     private ProjectRoot old = today;
 
-    /** @param level that of the release */
-    @ParameterizedTest
-    @CsvSource({FIRST_RELEASE + ",1", SECOND_RELEASE + ",4", THIRD_RELEASE + ",5", FOURTH_RELEASE + ",6"})
-    void when_nodesAreUpgradedInTurnUnderLoad_then_nothingIsLost(String release, int level) {
-        old = Release.build(release);
+    @Test
+    @Tag("release:upgrade-0.1")
+    void when_nodesOfTheFirstReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.V0_1);
+    }
+
+    @Test
+    @Tag("release:upgrade-0.2")
+    void when_nodesOfTheSecondReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.V0_2);
+    }
+
+    @Test
+    @Tag("release:upgrade-0.3")
+    void when_nodesOfTheThirdReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.V0_3);
+    }
+
+    @Test
+    @Tag("release:upgrade-0.4")
+    void when_nodesOfTheFourthReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.V0_4);
+    }
+
+    @Test
+    @Tag("gate")
+    void when_nodesOfTheFifthReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.V0_5);
+    }
+
+    private void upgrade(Release release) {
+        old = release.build();
+        int level = release.level();
         ClusterSpec spec = ClusterSpec.of("upgrade-" + level, 3).with("raft.snapshot_log_entries", "200");
         Seed seed = Seed.announce("RollingUpgradeIT");
         try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {

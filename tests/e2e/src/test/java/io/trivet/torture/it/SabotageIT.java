@@ -10,12 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The torture test notices servers that are wrong; here those that it finds fastest, in small clusters. */
-@Tag("full")
+/** The torture test notices servers that are wrong. */
 class SabotageIT {
 
     private static final int VIOLATION = 1;
@@ -23,12 +21,27 @@ class SabotageIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    @Test
-    void when_aRestartLosesEntries_then_tortureFindsAViolation() {
-        assertFound("lost-entry", 3, "kill", 6, "");
+    @ParameterizedTest
+    @Tag("release:sabotage-disk")
+    @CsvSource({
+        "lost-entry, kill, 6",
+        "applied-twice, restart, 12",
+        "unsynced-log, power-loss, 10",
+        "snapshot-misses-writes, 'snapshot,kill', 20"
+    })
+    void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
+        assertFound(sabotage, 3, faults, seconds, "");
     }
 
     @ParameterizedTest
+    @Tag("release:sabotage-pause")
+    @CsvSource({"read-joins-round, 20", "forwards-twice, 20"})
+    void when_aPausedLeaderIsMishandled_then_tortureFindsAViolation(String sabotage, int seconds) {
+        assertFound(sabotage, 3, "pause", seconds, "");
+    }
+
+    @ParameterizedTest
+    @Tag("release:sabotage")
     @CsvSource({
         "reads-without-barrier, 2, 3, linearizable",
         "transaction-in-halves, 1, 3, watches",

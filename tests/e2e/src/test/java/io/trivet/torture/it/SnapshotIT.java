@@ -2,6 +2,7 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.testing.Rounds;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three nodes that take snapshots often. The tests share one history, which is the cluster's. */
 @TestMethodOrder(MethodOrderer.MethodName.class)
-@Tag("full")
+@Tag("release:snapshots")
 class SnapshotIT {
 
     private static final int BATCH = 1500;

@@ -31,18 +31,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The majority is lost, and the commands of the manual let the nodes that are left take over. */
-@Tag("full")
 class TakeoverIT {
 
     private static final Path PARENT = Path.of("target", "it");
-    private static final String FOURTH_RELEASE = "eb6e410bf01ea11e6ad51904dc43317483e9b225";
     private static final int LEFT_OUT = 7;
 
     /**
      * A short run of {@code bin/torture takeover}. A busy machine may lose more than a second, but nothing that the second site had
-     * before the cut.
+     * before the cut. {@link TakeoverLossIT} checks the second.
      */
     @Test
+    @Tag("release:takeover")
     void when_aSiteIsCutOffAndKilled_then_theOtherLacksOnlyTheLastWrites(@TempDir Path folder) throws IOException {
         assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
         Page disaster = Page.section("docs/backup.md", "Disaster: the majority is gone");
@@ -75,8 +74,9 @@ class TakeoverIT {
     }
 
     @Test
-    void when_aNodeOfTheLastReleaseIsLeft_then_itIsRefused_butOnceThatIsLostToo_itWorks() throws IOException {
-        ProjectRoot release = Release.build(FOURTH_RELEASE);
+    @Tag("release:upgrade-0.4")
+    void when_aNodeOfTheFourthReleaseIsLeft_then_itIsRefused_butOnceThatIsLostToo_itWorks() throws IOException {
+        ProjectRoot release = Release.V0_4.build();
         try (LocalCluster cluster = LocalCluster.layOut(PARENT, ClusterSpec.of("takeover-old-release", 3))) {
             NodeProcess voter = cluster.nodes().get(0);
             NodeProcess old = cluster.nodes().get(1);

@@ -2,8 +2,10 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.fault.choice.FaultChoice;
 import io.trivet.torture.workload.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,40 +19,50 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Short runs of {@code bin/torture}, and a check of what they recorded. Their faults are always the same, so that a build tells of
- * the change that it builds; other seeds are for long runs.
+ * Runs of {@code bin/torture}, and a check of what they recorded. The short ones always have the same faults, so that a build tells of
+ * the change that it builds. Those of the long one follow the commit.
  */
 class TortureIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final Pattern MANY_TRANSACTIONS = Pattern.compile("[0-9,]{2,} transactions");
 
     /** With faults that every machine permits; by this seed they hit the leader. */
     @Test
+    @Tag("gate")
     void when_processesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
-        torture(2, "--seconds", "6", "--faults", "kill,pause,transfer", "--tls", "--tokens", "--etcd");
+        torture(
+                Seed.announce("TortureIT", 2),
+                "--seconds",
+                "6",
+                "--faults",
+                "kill,pause,transfer",
+                "--tls",
+                "--tokens",
+                "--etcd");
     }
 
     /** With an observer behind a lossy line, besides three that vote. */
     @Test
-    @Tag("full")
+    @Tag("release:torture")
     void when_anyFaultStrikes_then_everyCheckHolds() throws Exception {
-        Path history = torture(1, "--seconds", "25", "--nodes", "4", "--observers", "1")
+        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "90", "--nodes", "4", "--observers", "1")
                 .resolve("history.jsonl");
         Tool checked = Tool.project(LIMIT, "bin/torture", "check", history.toString());
         assertEquals(0, checked.exitCode(), checked.output() + checked.messages());
+        Map<String, String> notRun = FaultChoice.all().notRun();
+        assumeTrue(notRun.isEmpty(), () -> "this machine does not permit all faults: " + notRun);
     }
 
     /** With the leader's clock ahead by days, twice, while clients repeat writes. */
     @Test
-    @Tag("full")
+    @Tag("release:faults")
     void when_clocksJumpByDaysAndClientsHaveFaults_then_everyCheckHolds() throws Exception {
-        torture(6, "--seconds", "18", "--faults", "clock-days,http2-clients");
+        torture(Seed.announce("TortureIT", 6), "--seconds", "18", "--faults", "clock-days,http2-clients");
     }
 
     /** Returns the folder of the report. */
-    private static Path torture(long usualSeed, String... options) throws IOException {
-        Seed seed = Seed.announce("TortureIT", usualSeed);
+    private static Path torture(Seed seed, String... options) throws IOException {
         Path report = Path.of("target", "it", "torture").toAbsolutePath();
         List<String> command = new ArrayList<>(
                 List.of("bin/torture", "--seed", Long.toString(seed.value()), "--report", report.toString()));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes whose outcome no node can know are answered 504, and those answered 503 never happen. */
-@Tag("full")
+@Tag("release:elections")
 class UnknownOutcomeIT {
 
     private static final int WRITES = 8;

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The simulation notices services that are wrong. */
-@Tag("full")
+@Tag("release:sabotage-simulation")
 class SabotageIT {
     private static final int VIOLATION = 1;
     private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -35,7 +35,7 @@ class LargeHistoryTest {
      * some on which the search is given up.
      */
     @Test
-    @Tag("full")
+    @Tag("release:stress")
     void when_aLargeHistoryLies_then_itIsDecided() {
         Random random = Seed.announce("LargeHistoryTest.largeLies", LIES_SEED).stream(5);
         int caught = 0;
