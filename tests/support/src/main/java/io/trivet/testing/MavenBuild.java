@@ -15,6 +15,9 @@ public final class MavenBuild implements LauncherSessionListener {
     /** The level of Maven's own log. */
     private static final String LOG = "trivet.maven.log";
 
+    /** The file for a {@link TestReport}, if one is wanted. */
+    private static final String REPORT = "trivet.report";
+
     /** With {@code mvn -q}. */
     private static final String ERRORS_ALONE = "level 3";
 
@@ -25,6 +28,10 @@ public final class MavenBuild implements LauncherSessionListener {
             boolean isQuiet = ERRORS_ALONE.equals(System.getProperty(LOG));
             String tests = System.getProperty(TESTS, "");
             session.getLauncher().registerTestExecutionListeners(new TestOutput(Path.of(module), tests, isQuiet));
+        }
+        String report = System.getProperty(REPORT);
+        if (report != null) {
+            session.getLauncher().registerTestExecutionListeners(new TestReport(Path.of(report)));
         }
     }
 }

@@ -8,9 +8,6 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
-import org.junit.platform.engine.TestSource;
-import org.junit.platform.engine.support.descriptor.ClassSource;
-import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
@@ -98,7 +95,8 @@ final class TestOutput implements TestExecutionListener {
         String reason = result.getThrowable().map(Throwable::toString).orElse("");
         if (result.getStatus() == Status.FAILED) {
             counts.failed.incrementAndGet();
-            out.println("FAILED " + name(test) + ": " + brief(reason) + "; its log is " + fromProject(logs.file()));
+            out.println(
+                    "FAILED " + TestNames.of(test) + ": " + brief(reason) + "; its log is " + fromProject(logs.file()));
             result.getThrowable().ifPresent(Throwable::printStackTrace);
             logs.keepLogsOfProcesses();
         } else if (result.getStatus() == Status.ABORTED) {
@@ -119,35 +117,15 @@ final class TestOutput implements TestExecutionListener {
 
     /** Begins a part of the log, if this is a class or a method. */
     private void enter(TestIdentifier test) {
-        String testClass = className(test);
+        String testClass = TestNames.className(test);
         if (testClass != null) {
             TestLogs.enter(testClass);
-            System.out.println("--- " + name(test));
+            System.out.println("--- " + TestNames.of(test));
         }
     }
 
-    /** Whether it is a class that stands in no other one. */
     private boolean isWholeClass(TestIdentifier test) {
-        return test.getSource().isPresent()
-                && Objects.requireNonNull(plan)
-                        .getParent(test)
-                        .flatMap(TestIdentifier::getSource)
-                        .isEmpty();
-    }
-
-    private static String name(TestIdentifier test) {
-        boolean isMethod =
-                test.getSource().filter(MethodSource.class::isInstance).isPresent();
-        String name = test.getLegacyReportingName().replace("()", "");
-        return isMethod ? className(test) + "." + name : name;
-    }
-
-    private static @Nullable String className(TestIdentifier test) {
-        TestSource source = test.getSource().orElse(null);
-        if (source instanceof MethodSource method) {
-            return method.getClassName();
-        }
-        return source instanceof ClassSource type ? type.getClassName() : null;
+        return TestNames.isWholeClass(Objects.requireNonNull(plan), test);
     }
 
     private static String brief(String reason) {

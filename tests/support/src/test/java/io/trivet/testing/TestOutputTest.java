@@ -3,6 +3,7 @@ package io.trivet.testing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -125,12 +128,39 @@ class TestOutputTest {
         }
     }
 
+    @Test
+    void when_aReportIsWanted_then_itHasEachTierAndEachKindOfSkip() throws Exception {
+        Path report = project.resolve("report.tsv");
+        run(new TestReport(report), Passing.class, Tagged.class, WithoutItsTool.class, Failing.class);
+        assertEquals(
+                List.of(
+                        "passed Passing.passes 1",
+                        "passed Passing.passesTwice(int)[1] 1",
+                        "passed Passing.passesTwice(int)[2] 1",
+                        "passed Tagged.inASlice 3",
+                        "passed Tagged.inTheGate 2",
+                        "skipped Passing.isLeftOut left out",
+                        "skipped Passing.isLeftOutTwice(int) left out",
+                        "skipped Tagged.givesUp no root here",
+                        "skipped WithoutItsTool no tool",
+                        "took Failing N",
+                        "took Passing N",
+                        "took Tagged N",
+                        "took WithoutItsTool N"),
+                Files.readAllLines(report).stream()
+                        .map(line -> line.replace(TestOutputTest.class.getName() + "$", "")
+                                .replaceFirst("^(took\t.*\t)[0-9]+$", "$1N")
+                                .replace('\t', ' '))
+                        .sorted()
+                        .toList());
+    }
+
     private TestOutput output(String tests, boolean isQuiet) {
         return new TestOutput(project.resolve("tests/module"), tests, isQuiet);
     }
 
     /** Returns what the console gets, without the time. */
-    private static String run(TestOutput output, Class<?>... tests) {
+    private static String run(TestExecutionListener output, Class<?>... tests) {
         Launcher launcher = LauncherFactory.create(LauncherConfig.builder()
                 .enableLauncherSessionListenerAutoRegistration(false)
                 .build());
@@ -179,6 +209,31 @@ class TestOutputTest {
         @ParameterizedTest
         @ValueSource(ints = {1, 2})
         void isLeftOutTwice(int time) {}
+    }
+
+    static class Tagged {
+        @Test
+        @Tag("gate")
+        void inTheGate() {}
+
+        @Test
+        @Tag("another")
+        void inASlice() {}
+
+        @Test
+        void givesUp() {
+            abort("no root\nhere");
+        }
+    }
+
+    static class WithoutItsTool {
+        @BeforeAll
+        static void givesUp() {
+            abort("no tool");
+        }
+
+        @Test
+        void isNotReached() {}
     }
 
     static class Failing {
