@@ -28,13 +28,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens what a node of an older release has left: {@code level-1.zip} has its data folder after a stop, the same after a kill
  * -9, and a backup. All three hold the same records at revision 188. {@code level-4.zip} has the data folder of a node of the second
  * release, which has booked an order once. {@code level-6.zip} has that of a node of 0.4.0, which has answered each of
- * {@code repeated-requests.txt}.
+ * {@code repeated-requests.txt}. {@code level-5.zip} and {@code level-7.zip} have those of 0.3.0 and 0.5.0 after a kill -9, with a
+ * snapshot, a booked order and a lease.
  */
 class OlderReleaseTest {
     private static final long REVISION = 188;
@@ -109,16 +111,49 @@ class OlderReleaseTest {
         try (TestNode node = new TestNode(folder.resolve("config"), identity("stopped", "second-release"))) {
             node.awaitReady();
             node.awaitLevel(Level.NEWEST);
-            HttpResponse<String> answer = node.send(
-                    "POST",
-                    "/v1/txn",
-                    "{\"then\": [{\"op\": \"add\", \"key\": \"booked\", \"by\": 1}]}",
-                    "Idempotency-Key",
-                    "order-17");
-            assertEquals(
-                    "true", answer.headers().firstValue("Idempotency-Replayed").orElse(""));
-            assertEquals("1", node.send("GET", "/v1/kv/booked", null).body());
+            assertIsBookedOnce(node);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/level-5.zip, third-release", "/level-7.zip, fifth-release"})
+    void when_aKilledNodeOfALaterReleaseIsUpgraded_then_nothingIsMissing(String archive, String clusterId)
+            throws Exception {
+        TestNode.deleteTree(folder.resolve("killed"));
+        unpack(archive);
+        try (TestNode node = new TestNode(folder.resolve("config"), identity("killed", clusterId))) {
+            node.awaitReady();
+            node.awaitLevel(Level.NEWEST);
+            assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
+            assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
+            assertEquals(
+                    "value 8", node.send("GET", "/v1/kv/key2?revision=10", null).body());
+            assertIsBookedOnce(node);
+            String lease = node.send("GET", "/v1/kv/worker", null)
+                    .headers()
+                    .firstValue("Kv-Lease")
+                    .orElseThrow();
+            assertEquals(
+                    200,
+                    node.send("POST", "/v1/leases/" + lease + "/keepalive", null)
+                            .statusCode());
+        }
+        try (Store store = Store.open(folder.resolve("killed/store"), clusterId, SMALL)) {
+            assertEquals(34, store.revision());
+            assertEquals(4, store.keys());
+            store.view(StoreView::audit);
+        }
+    }
+
+    private static void assertIsBookedOnce(TestNode node) {
+        HttpResponse<String> answer = node.send(
+                "POST",
+                "/v1/txn",
+                "{\"then\": [{\"op\": \"add\", \"key\": \"booked\", \"by\": 1}]}",
+                "Idempotency-Key",
+                "order-17");
+        assertEquals("true", answer.headers().firstValue("Idempotency-Replayed").orElse(""));
+        assertEquals("1", node.send("GET", "/v1/kv/booked", null).body());
     }
 
     /** The digest of a request is over the bytes of its command, so a request must stay the same command, with the same bytes. */
