@@ -22,6 +22,7 @@ public final class RecordedLog implements AutoCloseable {
         this(type.getName());
     }
 
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is the lock that SLF4J takes
     public RecordedLog(String name) {
         // While another thread sets SLF4J up, and holds this lock, loggers are stand-ins.
         synchronized (LoggerFactory.class) {

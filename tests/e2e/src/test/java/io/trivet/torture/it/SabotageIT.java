@@ -2,14 +2,14 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.workload.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,14 +30,20 @@ class SabotageIT {
         "snapshot-misses-writes, 'snapshot,kill', 20"
     })
     void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
-        assertFound(sabotage, 3, faults, seconds, "");
+        assertFound(sabotage, 1, seconds, "", "--faults", faults);
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("release:sabotage-pause")
-    @CsvSource({"read-joins-round, 20", "forwards-twice, 20"})
-    void when_aPausedLeaderIsMishandled_then_tortureFindsAViolation(String sabotage, int seconds) {
-        assertFound(sabotage, 3, "pause", seconds, "");
+    void when_aReadUsesAnEarlierRound_then_tortureFindsAViolation() {
+        assertFound("read-joins-round", 1, 20, "", "--faults", "pause");
+    }
+
+    /** It shows only if the leader pauses for more than 0.5 s and less than an election takes: three times by this seed. */
+    @Test
+    @Tag("release:sabotage-pause")
+    void when_aWriteIsForwardedTwice_then_tortureFindsAViolation() {
+        assertFound("forwards-twice", 2759, 12, "", "--faults", "pause", "--at-once", "1");
     }
 
     @ParameterizedTest
@@ -51,38 +57,30 @@ class SabotageIT {
     })
     void when_theServersAreSabotaged_then_theCheckForItFindsItWithoutAnyFault(
             String sabotage, int nodes, int seconds, String check) {
-        assertFound(sabotage, nodes, "none", seconds, check);
+        assertFound(sabotage, 1, seconds, check, "--faults", "none", "--nodes", String.valueOf(nodes));
     }
 
     /** A busy machine makes few calls in a run of some seconds, so that a longer one may be needed. */
-    private static void assertFound(String sabotage, int nodes, String faults, int seconds, String check) {
-        Tool torture = torture(sabotage, nodes, faults, seconds);
+    private static void assertFound(String sabotage, long seed, int seconds, String check, String... options) {
+        Tool torture = torture(sabotage, seed, seconds, options);
         boolean isFound = torture.exitCode() == VIOLATION
                 && torture.output().lines().anyMatch(line -> line.startsWith(check) && line.endsWith(" VIOLATIONS"));
         if (!isFound && seconds < MOST_SECONDS) {
-            assertFound(sabotage, nodes, faults, 2 * seconds, check);
+            assertFound(sabotage, seed, 2 * seconds, check, options);
         } else {
             assertTrue(isFound, torture::toString);
         }
     }
 
-    private static Tool torture(String sabotage, int nodes, String faults, int seconds) {
-        Path root = ProjectRoot.find().folder();
-        return Tool.run(
-                LIMIT,
-                Map.of(),
-                List.of(
-                        root.resolve("tests/torture/sabotage").toString(),
-                        sabotage,
-                        "--nodes",
-                        String.valueOf(nodes),
-                        "--seconds",
-                        String.valueOf(seconds),
-                        "--faults",
-                        faults,
-                        "--seed",
-                        String.valueOf(Seed.announce("SabotageIT", 1).value()),
-                        "--report",
-                        root.resolve("tests/e2e/target/it/sabotage-" + sabotage).toString()));
+    private static Tool torture(String sabotage, long seed, int seconds, String... options) {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add(0, sabotage);
+        arguments.addAll(List.of("--seconds", String.valueOf(seconds)));
+        arguments.addAll(List.of(
+                "--seed", String.valueOf(Seed.announce("SabotageIT", seed).value())));
+        arguments.addAll(List.of(
+                "--report",
+                Path.of("target", "it", "sabotage-" + sabotage).toAbsolutePath().toString()));
+        return Tool.project(LIMIT, "tests/torture/sabotage", arguments.toArray(String[]::new));
     }
 }
