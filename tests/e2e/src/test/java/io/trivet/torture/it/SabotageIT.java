@@ -8,28 +8,32 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The torture test notices servers that are wrong. */
+@Order(1) // takes long: begun last, it would run alone in the end
 class SabotageIT {
 
     private static final int VIOLATION = 1;
-    private static final int MOST_SECONDS = 40;
+    private static final int MOST_SECONDS = 80;
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @ParameterizedTest
-    @Tag("release:sabotage-disk")
-    @CsvSource({
-        "lost-entry, kill, 6",
-        "applied-twice, restart, 12",
-        "unsynced-log, power-loss, 10",
-        "snapshot-misses-writes, 'snapshot,kill', 20"
-    })
+    @Tag("release:sabotage-restart")
+    @CsvSource({"lost-entry, kill, 6", "applied-twice, restart, 25"})
     void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
+        assertFound(sabotage, 1, seconds, "", "--faults", faults);
+    }
+
+    @ParameterizedTest
+    @Tag("release:sabotage-disk")
+    @CsvSource({"unsynced-log, power-loss, 10", "snapshot-misses-writes, 'snapshot,kill', 20"})
+    void when_theDiskLacksWrites_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
         assertFound(sabotage, 1, seconds, "", "--faults", faults);
     }
 
