@@ -523,7 +523,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- .ci/lint checks the format. -->
+        <!-- .ci/run checks the format. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>

@@ -21,7 +21,16 @@ class CommentTest {
     @Test
     void when_aCommentSpeaksOfSomebody_then_itNamesWhom() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module : List.of("common", "statemachine", "raft", "server", "client", "cli", "tests/torture", "tests/simulation", "bench")) {
+        for (String module : List.of(
+                "common",
+                "statemachine",
+                "raft",
+                "server",
+                "client",
+                "cli",
+                "tests/torture",
+                "tests/simulation",
+                "bench")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
                 files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
             }

@@ -70,9 +70,11 @@ class CiScriptsIT {
     }
 
     @Test
-    void when_aPathNamesNoSlice_then_theChoiceFails() throws IOException {
-        write(".ci/paths", "^ui/  browser\n");
-        assertEquals(1, bash(".ci/slices").exitCode());
+    void when_aLineOfThePathsIsWrong_then_theChoiceFails() throws IOException {
+        for (String line : List.of("^ui/  browser\n", "^ui/(  page\n")) {
+            write(".ci/paths", line);
+            assertEquals(1, bash(".ci/slices").exitCode(), line);
+        }
     }
 
     @Test
@@ -92,6 +94,8 @@ class CiScriptsIT {
             assertEquals(1, refused.exitCode());
             assertTrue(refused.messages().contains("a.Two.y: no root"), refused::toString);
         }
+        write(".ci/skips", "a(b\n");
+        assertEquals(1, bash(".ci/report tests.tsv").exitCode(), "a wrong expression allows nothing");
         write(".ci/skips", "a.Two.y: no root\n");
         assertTrue(bash(".ci/report tests.tsv").checked().output().endsWith(" 1 skipped\n"));
     }
