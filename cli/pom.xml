@@ -70,6 +70,26 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- After the JARs: tells bin/trivet that the build is complete, and when. -->
+            <id>mark-as-built</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <executable>touch</executable>
+              <arguments>
+                <argument>${project.build.directory}/.built</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -77,7 +97,6 @@
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
-            <!-- Before trivet.jar, whose date tells bin/trivet whether the build is complete. -->
             <phase>prepare-package</phase>
             <configuration>
               <includeScope>runtime</includeScope>

@@ -53,6 +53,42 @@ class LauncherIT {
         assertTrue(tool.checked().output().contains(checkout.root() + "/" + module + "/target/"), tool::toString);
     }
 
+    /** Maven is played: like the real one, it keeps a JAR that has not changed. */
+    @Test
+    void when_aSourceOrAJarHasChanged_then_whatDependsOnItIsMadeOnce(@TempDir Path folder) throws IOException {
+        Checkout own = Checkout.withPlayers(folder);
+        own.player("javac", "");
+        own.player("mvn", "touch cli/target/.built\n");
+        for (String module : List.of("client", "etcd-proto", "common", "statemachine", "raft", "server", "cli")) {
+            Files.createDirectories(folder.resolve(module).resolve("src/main"));
+            Files.createFile(folder.resolve(module).resolve("pom.xml"));
+        }
+        Files.createFile(folder.resolve("pom.xml"));
+        assertEquals(List.of("building", "making"), preparations(own));
+        assertEquals(List.of(), preparations(own));
+
+        makeNewest(folder, "raft/pom.xml");
+        assertEquals(List.of("building"), preparations(own));
+        assertEquals(List.of(), preparations(own));
+
+        makeNewest(folder, "cli/target/lib/trivet-raft.jar");
+        assertEquals(List.of("making"), preparations(own));
+        assertEquals(List.of(), preparations(own));
+    }
+
+    /** The first word of each message. */
+    private static List<String> preparations(Checkout own) {
+        Tool tool =
+                own.run(Map.of("TRIVET_BUILD", ""), "bin/trivet", "--version").checked();
+        return tool.messages().lines().map(line -> line.split("[ ,]")[1]).toList();
+    }
+
+    private static void makeNewest(Path folder, String file) {
+        String script = "cd \"$0\" && find . -exec touch -d 2020-01-01 {} + && touch \"$1\"";
+        Tool.run(Checkout.LIMIT, Map.of(), List.of("bash", "-c", script, folder.toString(), file))
+                .checked();
+    }
+
     /** A build from an archive of the files knows no commit. */
     @Test
     void when_versionIsAsked_then_itIsTheReleaseAndTheCommit() {
