@@ -8,6 +8,8 @@ import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,20 +24,22 @@ class CancelledRequestsTest {
     void when_aClientCancelsOnAndOn_then_itLosesItsConnection_andTheNodeServes(@TempDir Path folder) throws Exception {
         int port = FreePorts.one();
         Path log = folder.resolve("log");
-        Process node = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "server",
-                        "--set",
-                        "data_dir=" + folder.resolve("data"),
-                        "--set",
-                        "http.listen=127.0.0.1:" + port,
-                        "--set",
-                        "members[0].raft=127.0.0.1:" + FreePorts.one())
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "server",
+                "--set",
+                "data_dir=" + folder.resolve("data"),
+                "--set",
+                "http.listen=127.0.0.1:" + port,
+                "--set",
+                "members[0].raft=127.0.0.1:" + FreePorts.one()));
+        TestTls.overrides(folder).forEach(setting -> command.addAll(List.of("--set", setting)));
+        Process node = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
