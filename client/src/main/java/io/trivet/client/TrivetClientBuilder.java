@@ -2,7 +2,6 @@ package io.trivet.client;
 
 import io.trivet.client.http.Transport;
 import java.net.URI;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -113,18 +112,6 @@ public final class TrivetClientBuilder {
         if (!isInOrder) {
             Collections.shuffle(order);
         }
-        return new TrivetClient(new Transport(order, tls(), connectTimeout, token, repeats, failsFast), timeout);
-    }
-
-    /** What the JDK trusts takes a while to load, so it is left alone where it is not needed. */
-    private @Nullable SSLContext tls() {
-        if (tls != null || nodes.stream().noneMatch(node -> node.getScheme().equals("https"))) {
-            return tls;
-        }
-        try {
-            return SSLContext.getDefault();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
-        }
+        return new TrivetClient(new Transport(order, tls, connectTimeout, token, repeats, failsFast), timeout);
     }
 }

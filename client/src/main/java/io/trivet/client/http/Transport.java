@@ -2,6 +2,7 @@ package io.trivet.client.http;
 
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class Transport implements AutoCloseable {
 
     /**
      * @param nodes such as {@code http://10.0.0.1:8001}, in the order in which they are tried
-     * @param tls null where no node speaks TLS
+     * @param tls null for what the JDK trusts
      * @param connectTimeout for a connection, with the handshake of TLS
      * @param token for each request; empty for none
      * @param repeats whether a failed call may be sent again
@@ -93,10 +94,22 @@ public final class Transport implements AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .connectTimeout(connectTimeout)
-                .sslContext(new Tls(tls, host -> names.getOrDefault(host, host)))
+                .sslContext(new Tls(tls != null ? tls : defaultTls(nodes), host -> names.getOrDefault(host, host)))
                 .executor(executor)
                 .build();
         hosts = new Hosts(http, this, names);
+    }
+
+    /** What the JDK trusts takes a while to load, so it is left alone where it is not needed. */
+    private static @Nullable SSLContext defaultTls(List<URI> nodes) {
+        if (nodes.stream().noneMatch(node -> node.getScheme().equals("https"))) {
+            return null;
+        }
+        try {
+            return SSLContext.getDefault();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java has no TLS", e);
+        }
     }
 
     private static Thread newThread(Runnable task) {

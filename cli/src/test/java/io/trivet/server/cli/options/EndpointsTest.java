@@ -1,14 +1,19 @@
 package io.trivet.server.cli.options;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.client.http.Answer;
 import io.trivet.server.config.ConfigException;
+import io.trivet.testing.FreePorts;
+import java.net.ConnectException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +42,17 @@ class EndpointsTest {
         Asking command = new Asking(variable);
         new CommandLine(command).parseArgs(arguments);
         return command.endpoints.all().stream().map(URI::toString).toList();
+    }
+
+    /** Without --ca, what the JDK trusts is trusted. */
+    @Test
+    void when_anHttpsNodeIsAskedWithoutFilesForTls_then_aConnectionIsTried() {
+        Asking command = new Asking(null);
+        new CommandLine(command).parseArgs();
+        URI nobody = URI.create("https://127.0.0.1:" + FreePorts.one());
+        Answer answer =
+                command.endpoints.get(nobody, "/readyz", Duration.ofMinutes(1)).join();
+        assertInstanceOf(ConnectException.class, answer.cause());
     }
 
     @ParameterizedTest
