@@ -1,13 +1,16 @@
 package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.fault.choice.FaultChoice;
 import io.trivet.torture.workload.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,27 +30,28 @@ class SabotageIT {
     @Tag("release:sabotage-restart")
     @CsvSource({"lost-entry, kill, 6", "applied-twice, restart, 25"})
     void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
-        assertFound(sabotage, 1, seconds, "", "--faults", faults);
+        assertFound(sabotage, 1, seconds, "", faults);
     }
 
     @ParameterizedTest
     @Tag("release:sabotage-disk")
     @CsvSource({"unsynced-log, power-loss, 10", "snapshot-misses-writes, 'snapshot,kill', 20"})
     void when_theDiskLacksWrites_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
-        assertFound(sabotage, 1, seconds, "", "--faults", faults);
+        assertFound(sabotage, 1, seconds, "", faults);
     }
 
+    /** It shows only if a node stops during a round. One that is starved stops ten times a second. */
     @Test
     @Tag("release:sabotage-pause")
     void when_aReadUsesAnEarlierRound_then_tortureFindsAViolation() {
-        assertFound("read-joins-round", 1, 20, "", "--faults", "pause");
+        assertFound("read-joins-round", 1, 15, "linearizable", "starve");
     }
 
     /** It shows only if the leader pauses for more than 0.5 s and less than an election takes: three times by this seed. */
     @Test
     @Tag("release:sabotage-pause")
     void when_aWriteIsForwardedTwice_then_tortureFindsAViolation() {
-        assertFound("forwards-twice", 2759, 12, "", "--faults", "pause", "--at-once", "1");
+        assertFound("forwards-twice", 2759, 12, "", "pause", "--at-once", "1");
     }
 
     @ParameterizedTest
@@ -61,25 +65,31 @@ class SabotageIT {
     })
     void when_theServersAreSabotaged_then_theCheckForItFindsItWithoutAnyFault(
             String sabotage, int nodes, int seconds, String check) {
-        assertFound(sabotage, 1, seconds, check, "--faults", "none", "--nodes", String.valueOf(nodes));
+        assertFound(sabotage, 1, seconds, check, "none", "--nodes", String.valueOf(nodes));
     }
 
     /** A busy machine makes few calls in a run of some seconds, so that a longer one may be needed. */
-    private static void assertFound(String sabotage, long seed, int seconds, String check, String... options) {
-        Tool torture = torture(sabotage, seed, seconds, options);
+    private static void assertFound(
+            String sabotage, long seed, int seconds, String check, String faults, String... options) {
+        if (!faults.equals("none")) {
+            Map<String, String> notRun =
+                    FaultChoice.named(List.of(faults.split(",", -1))).notRun();
+            assumeTrue(notRun.isEmpty(), notRun::toString);
+        }
+        Tool torture = torture(sabotage, seed, seconds, faults, options);
         boolean isFound = torture.exitCode() == VIOLATION
                 && torture.output().lines().anyMatch(line -> line.startsWith(check) && line.endsWith(" VIOLATIONS"));
         if (!isFound && seconds < MOST_SECONDS) {
-            assertFound(sabotage, seed, 2 * seconds, check, options);
+            assertFound(sabotage, seed, 2 * seconds, check, faults, options);
         } else {
             assertTrue(isFound, torture::toString);
         }
     }
 
-    private static Tool torture(String sabotage, long seed, int seconds, String... options) {
+    private static Tool torture(String sabotage, long seed, int seconds, String faults, String... options) {
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.add(0, sabotage);
-        arguments.addAll(List.of("--seconds", String.valueOf(seconds)));
+        arguments.addAll(List.of("--faults", faults, "--seconds", String.valueOf(seconds)));
         arguments.addAll(List.of(
                 "--seed", String.valueOf(Seed.announce("SabotageIT", seed).value())));
         arguments.addAll(List.of(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * Runs of {@code bin/torture}, and a check of what they recorded. The short ones always have the same faults, so that a build tells of
  * the change that it builds. Those of the long one follow the commit.
  */
+@Order(1) // takes long: begun last, it would run alone in the end
 class TortureIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(10);
