@@ -36,7 +36,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${argLine} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
+          <argLine>${argLine} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
         </configuration>
         <executions>
           <execution>
