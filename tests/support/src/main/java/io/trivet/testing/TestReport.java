@@ -69,9 +69,10 @@ final class TestReport implements TestExecutionListener {
         }
     }
 
-    private static String tier(TestIdentifier test) {
+    /** A dynamic test does not have the tags of its factory. */
+    private String tier(TestIdentifier test) {
         if (test.getTags().isEmpty()) {
-            return "1";
+            return Objects.requireNonNull(plan).getParent(test).map(this::tier).orElse("1");
         }
         return test.getTags().contains(TestTag.create("gate")) ? "2" : "3";
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -20,8 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,7 +140,7 @@ class TestOutputTest {
                         "passed Passing.passes 1",
                         "passed Passing.passesTwice(int)[1] 1",
                         "passed Passing.passesTwice(int)[2] 1",
-                        "passed Tagged.inASlice 3",
+                        "passed Tagged.inASlice[1] 3",
                         "passed Tagged.inTheGate 2",
                         "skipped Passing.isLeftOut left out",
                         "skipped Passing.isLeftOutTwice(int) left out",
@@ -216,9 +219,11 @@ class TestOutputTest {
         @Tag("gate")
         void inTheGate() {}
 
-        @Test
+        @TestFactory
         @Tag("another")
-        void inASlice() {}
+        DynamicTest inASlice() {
+            return dynamicTest("made", () -> {});
+        }
 
         @Test
         void givesUp() {
