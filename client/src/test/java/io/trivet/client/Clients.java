@@ -4,7 +4,6 @@ import io.trivet.client.http.Transport;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import javax.net.ssl.SSLContext;
 
 /** Clients that ask the nodes in the order given, which others do not. */
 final class Clients {
@@ -16,13 +15,7 @@ final class Clients {
     }
 
     static TrivetClient of(Duration timeout, URI... nodes) {
-        try {
-            return new TrivetClient(
-                    new Transport(
-                            List.of(nodes), SSLContext.getDefault(), Duration.ofSeconds(2), () -> "", true, false),
-                    timeout);
-        } catch (java.security.NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return new TrivetClient(
+                new Transport(List.of(nodes), null, Duration.ofSeconds(2), () -> "", true, false), timeout);
     }
 }
