@@ -51,19 +51,27 @@ final class StoreFolder {
     void recover() {
         attempt("make the folder above " + live, () -> Files.createDirectories(Disk.parent(live)));
         unstage();
-        if (Files.exists(incoming)) {
+        if (exists(incoming)) {
             retire();
             promote();
-        } else if (Files.exists(outgoing) && !Files.exists(live)) {
+        } else if (exists(outgoing) && !exists(live)) {
             attempt("bring back " + live, () -> Disk.rename(outgoing, live));
         }
         discard();
     }
 
+    private static boolean exists(Path folder) {
+        try {
+            return Disk.exists(folder);
+        } catch (IOException e) {
+            throw new StoreException("cannot look for " + folder + ": " + Disk.reason(e), e);
+        }
+    }
+
     /** Whether there is a database, or anything else that must not be taken for one that was never made. */
     boolean isTaken() {
         try {
-            return Files.exists(live)
+            return Disk.exists(live)
                     && !(Files.isDirectory(live) && Disk.list(live).isEmpty());
         } catch (IOException e) {
             throw new StoreException("cannot look into " + live + ": " + e.getMessage(), e);
@@ -94,7 +102,7 @@ final class StoreFolder {
     /** Moves the live folder out of the way, if there is one. It must not be open. */
     void retire() {
         attempt("move " + live, () -> {
-            if (Files.exists(live)) {
+            if (Disk.exists(live)) {
                 Disk.deleteTree(outgoing);
                 Disk.rename(live, outgoing);
             }

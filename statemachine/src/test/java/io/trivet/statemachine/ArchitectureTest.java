@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.TableFiles;
 import org.junit.jupiter.api.Test;
 
 /** The module's walls. */
@@ -27,10 +28,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void when_classIsNotDatabaseOrScan_then_itDoesNotKnowRocksDb() {
+    void when_classIsNotDatabaseOrScanOrTableFiles_then_itDoesNotKnowRocksDb() {
         noClasses()
-                .that(DescribedPredicate.not(
-                        JavaClass.Predicates.belongToAnyOf(Database.class).or(JavaClass.Predicates.simpleName("Scan"))))
+                .that(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Database.class, TableFiles.class)
+                        .or(JavaClass.Predicates.simpleName("Scan"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")

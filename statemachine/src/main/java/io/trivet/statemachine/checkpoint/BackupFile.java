@@ -3,6 +3,7 @@ package io.trivet.statemachine.checkpoint;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
@@ -93,7 +94,7 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
             }
         }
         if (left != 0 || !HexFormat.of().formatHex(digest.digest()).equals(part.sha256())) {
-            throw new StoreException("the checkpoint's file " + file + " is not what its manifest says");
+            throw new DamagedException("the checkpoint's file " + file + " is not what its manifest says", null);
         }
     }
 

@@ -1,12 +1,14 @@
 package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Disk;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.TableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -84,9 +86,35 @@ public record CheckpointManifest(
      * @param sha256 its SHA-256 in lower-case hexadecimal
      */
     public record Part(String name, long bytes, String sha256) {
-        /** Reads a file, and compares its size and digest. */
-        public boolean isContentOf(Path file) throws IOException {
-            return Files.size(file) == bytes && CheckpointManifest.sha256(file).equals(sha256);
+        /**
+         * Reads a file, and compares its size, its digest and RocksDB's checksums. Releases up to 0.5.0 computed digests of damaged
+         * files too.
+         *
+         * @throws DamagedException when anything differs
+         */
+        public void verify(Path file) throws IOException {
+            long size = Files.size(file);
+            if (size != bytes) {
+                throw new DamagedException(
+                        "the checkpoint's file " + file + " has " + size + " bytes instead of " + bytes, null);
+            } else if (!CheckpointManifest.sha256(file).equals(sha256)) {
+                throw new DamagedException("the checkpoint's file " + file + " is damaged: its SHA-256 differs", null);
+            } else if (TableFiles.isOne(Path.of(name))) {
+                TableFiles.verify(file);
+            }
+        }
+    }
+
+    /**
+     * Requires the copy to have all that its store had applied before. RocksDB takes some damage to its list of files for the end of that
+     * list, and opens an earlier state.
+     *
+     * @throws DamagedException when it has less
+     */
+    public void requireIndex(long applied) {
+        if (index < applied) {
+            throw new DamagedException(
+                    "the store's files end at index " + index + ", but it has applied index " + applied, null);
         }
     }
 
@@ -104,6 +132,7 @@ public record CheckpointManifest(
      * @param software the version of this software
      * @param created the time; milliseconds count
      * @throws IllegalArgumentException when the version is not one line
+     * @throws DamagedException when a file fails RocksDB's checksums
      * @throws StoreException when the folder cannot be read or written, or holds anything but the files of a store
      */
     public static CheckpointManifest write(Path folder, String software, Instant created) {
@@ -160,7 +189,7 @@ public record CheckpointManifest(
         } catch (NoSuchFileException e) {
             throw new StoreException("the checkpoint " + folder + " has no " + FILE_NAME, e);
         } catch (CharacterCodingException e) {
-            throw new StoreException("the manifest of " + folder + " is damaged: it is not UTF-8", e);
+            throw new DamagedException("the manifest of " + folder + " is damaged: it is not UTF-8", e);
         } catch (IOException e) {
             throw new StoreException("cannot read the manifest of " + folder + ": " + Disk.reason(e), e);
         }
@@ -191,7 +220,7 @@ public record CheckpointManifest(
         try {
             manifest.requireNames(folder);
             for (Part expected : manifest.parts) {
-                requireSame(folder.resolve(expected.name()), expected);
+                expected.verify(folder.resolve(expected.name()));
             }
             return manifest;
         } catch (IOException e) {
@@ -208,17 +237,6 @@ public record CheckpointManifest(
         }
         if (!expected.isEmpty()) {
             throw new StoreException("the checkpoint lacks a file: " + folder.resolve(expected.get(0)));
-        }
-    }
-
-    private static void requireSame(Path path, Part expected) throws IOException {
-        long bytes = Files.size(path);
-        if (bytes != expected.bytes()) {
-            throw new StoreException(
-                    "the checkpoint's file " + path + " has " + bytes + " bytes instead of " + expected.bytes());
-        }
-        if (!sha256(path).equals(expected.sha256())) {
-            throw new StoreException("the checkpoint's file " + path + " is damaged: its SHA-256 differs");
         }
     }
 

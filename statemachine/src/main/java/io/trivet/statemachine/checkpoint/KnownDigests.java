@@ -8,37 +8,47 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The digests of the table files of a store's last checkpoint, so that the next one reads only what is new. RocksDB never
  * changes a table file, and a checkpoint has it by another name of the same inode; inode, size and time of change together
- * tell whether it is the same. A file that the disk damages keeps the digest of what was once written, so a verification
- * the checkpoint finds the damage. Any thread.
+ * tell whether it is the same. A digest is always that of what RocksDB wrote: a new file must pass its own checksums, and one
+ * that the disk damages later keeps its digest, so a verification of the checkpoint finds the damage. Any thread.
  */
 public final class KnownDigests {
     private record Identity(Object inode, long bytes, FileTime changed) {}
 
-    private Map<Identity, String> known = Map.of();
+    private final Map<Identity, String> known = new HashMap<>();
 
-    /** The SHA-256 of each file, in lower-case hexadecimal, in the same order. Forgets what is not among them. */
+    /**
+     * The SHA-256 of each file, in lower-case hexadecimal, in the same order. Forgets what is not among them.
+     *
+     * @throws DamagedException when a new table file is damaged
+     */
     synchronized List<String> sha256(List<Path> files) throws IOException {
-        Map<Identity, String> found = new HashMap<>();
+        Set<Identity> found = new HashSet<>();
         List<String> digests = new ArrayList<>();
         for (Path file : files) {
             Identity identity = identity(file);
             String digest = identity == null ? null : known.get(identity);
             if (digest == null) {
                 digest = CheckpointManifest.sha256(file);
+                if (TableFiles.isOne(file)) {
+                    TableFiles.verify(file); // after the digest, which so covers no damage
+                }
             }
             if (identity != null) {
-                found.put(identity, digest);
+                known.put(identity, digest);
+                found.add(identity);
             }
             digests.add(digest);
         }
-        known = found;
+        known.keySet().retainAll(found);
         return digests;
     }
 

@@ -2,6 +2,7 @@ package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.RecentPuts.Put;
@@ -587,7 +588,10 @@ public final class Database implements RowSource, AutoCloseable {
     }
 
     static StoreException failed(String what, RocksDBException cause) {
-        return new StoreException("cannot " + what + ": " + cause.getMessage(), cause);
+        String message = "cannot " + what + ": " + cause.getMessage();
+        return cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption
+                ? new DamagedException(message, cause)
+                : new StoreException(message, cause);
     }
 
     /** Changes that {@link #write} makes at once. One thread. */

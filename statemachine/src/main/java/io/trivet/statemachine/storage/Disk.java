@@ -11,10 +11,12 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -118,6 +120,27 @@ public final class Disk {
         makeFolders(parent(folder));
         Files.createDirectory(folder, only(OWNERS_FOLDER));
         sync(parent(folder));
+    }
+
+    /** As {@link Files#exists}, which also says no when the disk fails. */
+    public static boolean exists(Path path) throws IOException {
+        try {
+            Files.readAttributes(path, BasicFileAttributes.class);
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /** Whether the disk has failed or is full, which may pass. Otherwise a path or a permission is wrong. */
+    public static boolean hasFailed(IOException e) {
+        // Java has no type for ENOTDIR and EPERM in most calls.
+        return !(e instanceof AccessDeniedException
+                || e instanceof NoSuchFileException
+                || e instanceof FileAlreadyExistsException
+                || e instanceof NotDirectoryException
+                || reason(e).endsWith("Not a directory")
+                || reason(e).endsWith("Operation not permitted"));
     }
 
     public static Path parent(Path path) {

@@ -1,10 +1,16 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.Status;
 
 /** RocksDB's table files, of which it changes none once it is written. Stateless. */
 public final class TableFiles {
@@ -14,6 +20,26 @@ public final class TableFiles {
 
     public static boolean isOne(Path file) {
         return file.toString().endsWith(SUFFIX);
+    }
+
+    /**
+     * Reads a table file, and compares the checksum that RocksDB wrote with each block. A digest that was computed later would cover
+     * any damage before it.
+     *
+     * @throws DamagedException when one differs
+     * @throws StoreException when the file cannot be read
+     */
+    public static void verify(Path file) {
+        try (Options options = new Options();
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(file.toString());
+            reader.verifyChecksum();
+        } catch (RocksDBException e) {
+            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError) {
+                throw new StoreException("cannot read " + file + ": " + e.getMessage(), e);
+            }
+            throw new DamagedException("the table file " + file.getFileName() + " is damaged: " + e.getMessage(), e);
+        }
     }
 
     /**
