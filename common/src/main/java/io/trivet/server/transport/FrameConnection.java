@@ -191,6 +191,14 @@ final class FrameConnection {
         }
     }
 
+    /** What a new connection sends to be identified, and to get a {@link Message#HELLO} back for a call. */
+    static byte[] greeting(long call) {
+        return ByteBuffer.allocate(2 * HEADER_BYTES)
+                .put(frame(PROTOCOL, Message.HELLO))
+                .put(frame(call, Message.HELLO))
+                .array();
+    }
+
     private static ByteBuffer frame(long call, Message message) {
         byte[] body = message.body();
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + body.length);
