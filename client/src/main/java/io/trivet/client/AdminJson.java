@@ -13,7 +13,9 @@ import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +61,15 @@ final class AdminJson {
                 json.path("observer").asBoolean(),
                 json.path("loaded_bytes").asLong(),
                 json.path("total_bytes").asLong(),
-                behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null);
+                behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null,
+                json.path("fault").asText(""));
     }
 
     static Takeover takeover(JsonNode json) {
         JsonNode age = json.path("age_seconds");
+        Map<String, String> reasons = new HashMap<>();
+        JsonNode told = json.path("lost_reasons");
+        told.fieldNames().forEachRemaining(id -> reasons.put(id, told.path(id).asText()));
         return new Takeover(
                 json.path("id").asText(""),
                 Json.instant(json.path("time").textValue()),
@@ -71,7 +77,8 @@ final class AdminJson {
                 json.path("revision").asLong(),
                 age.isNumber() ? Duration.ofMillis(Math.round(age.asDouble() * 1000)) : null,
                 all(json.path("members"), JsonNode::asText),
-                all(json.path("lost"), JsonNode::asText));
+                all(json.path("lost"), JsonNode::asText),
+                Map.copyOf(reasons));
     }
 
     static LogLevels logLevels(Answer answer) {

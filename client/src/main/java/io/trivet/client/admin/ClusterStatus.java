@@ -55,6 +55,7 @@ public record ClusterStatus(
      * @param loadedBytes how much of its data has arrived, while the leader sends it
      * @param totalBytes how much data the leader sends it; 0 if it sends none
      * @param behind the age of the oldest acknowledged write that it may lack, also while it is unreachable; null if that is unknown
+     * @param fault that its disk hangs, or its data is damaged; empty otherwise
      */
     public record Member(
             String id,
@@ -70,7 +71,42 @@ public record ClusterStatus(
             boolean observer,
             long loadedBytes,
             long totalBytes,
-            @Nullable Duration behind) {
+            @Nullable Duration behind,
+            String fault) {
+
+        /** One without a fault. */
+        public Member(
+                String id,
+                String raft,
+                String http,
+                String role,
+                long appliedIndex,
+                long committedIndex,
+                long lag,
+                String version,
+                int level,
+                String shortage,
+                boolean observer,
+                long loadedBytes,
+                long totalBytes,
+                @Nullable Duration behind) {
+            this(
+                    id,
+                    raft,
+                    http,
+                    role,
+                    appliedIndex,
+                    committedIndex,
+                    lag,
+                    version,
+                    level,
+                    shortage,
+                    observer,
+                    loadedBytes,
+                    totalBytes,
+                    behind,
+                    "");
+        }
 
         /** One of which it is unknown how far it is behind in time. */
         public Member(

@@ -3,6 +3,7 @@ package io.trivet.client.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param age how long before the plan or the decision that member is known to have been up to date; null if that is not known
  * @param members those of the new cluster, which all vote
  * @param lost all other members, which are left out for ever
+ * @param reasons what happened when each of these was asked, by its id; empty from a node of 0.5.0
  */
 public record Takeover(
         String id,
@@ -28,4 +30,18 @@ public record Takeover(
         long revision,
         @Nullable Duration age,
         List<String> members,
-        List<String> lost) {}
+        List<String> lost,
+        Map<String, String> reasons) {
+
+    /** One without reasons. */
+    public Takeover(
+            String id,
+            @Nullable Instant time,
+            String newest,
+            long revision,
+            @Nullable Duration age,
+            List<String> members,
+            List<String> lost) {
+        this(id, time, newest, revision, age, members, lost, Map.of());
+    }
+}
