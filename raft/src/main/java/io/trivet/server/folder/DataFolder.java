@@ -1,6 +1,5 @@
 package io.trivet.server.folder;
 
-import com.fasterxml.jackson.core.JacksonException;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.log.SegmentedLog;
@@ -16,6 +15,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The folder that holds everything of one node, locked against a second process:
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Used by one thread at a time; any may read its {@link #identity}, and {@link #update} it.
  */
 public final class DataFolder implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
+
     static final String IDENTITY = "node.json";
     static final String LOCK = "LOCK";
 
@@ -61,7 +64,19 @@ public final class DataFolder implements AutoCloseable {
             DownloadFolder.deleteIfDiskIsFull(folder.raft().resolve("snapshot"));
             folder.checkLogIsThere();
             folder.closeToOthers();
+            folder.addChecksum();
         });
+    }
+
+    /** For the file of an earlier release. A node starts without it on a full disk. */
+    private void addChecksum() {
+        try {
+            if (!IdentityFile.hasChecksum(root.resolve(IDENTITY))) {
+                update(identity);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot add a checksum to {}: {}", root.resolve(IDENTITY), Disk.reason(e));
+        }
     }
 
     /**
@@ -131,7 +146,7 @@ public final class DataFolder implements AutoCloseable {
     /** @param expected the node that the folder must belong to, unless it is unused; null for any node */
     private static DataFolder opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check)
             throws DataFolderException {
-        if (Files.exists(root) && !Files.isDirectory(root)) {
+        if (Files.isRegularFile(root)) {
             throw refused(root + " is a file, and no data folder", null);
         }
         FileChannel lockFile = null;
@@ -150,7 +165,7 @@ public final class DataFolder implements AutoCloseable {
             return folder;
         } catch (IOException e) {
             closeQuietly(lockFile);
-            throw refused("the data folder " + root + " cannot be used: " + Disk.reason(e), e);
+            throw DataFolderException.of("the data folder " + root + " cannot be used", e);
         } catch (DataFolderException e) {
             closeQuietly(lockFile);
             throw e;
@@ -211,10 +226,10 @@ public final class DataFolder implements AutoCloseable {
         Path file = root.resolve(IDENTITY);
         if (FolderContent.isHalfMoved(root)) {
             throw interrupted(root);
-        } else if (!Files.exists(file)) {
+        } else if (!Disk.exists(file)) {
             return isUnused(root) ? expected : null;
         }
-        NodeIdentity identity = read(file);
+        NodeIdentity identity = IdentityFile.read(file);
         if (expected != null && !identity.clusterId().equals(expected.clusterId())) {
             throw refused(
                     "the data folder " + root + " belongs to cluster " + identity.clusterId() + ", not "
@@ -228,33 +243,8 @@ public final class DataFolder implements AutoCloseable {
         return identity;
     }
 
-    private static NodeIdentity read(Path file) throws IOException, DataFolderException {
-        byte[] json = Files.readAllBytes(file);
-        try {
-            int format = NodeIdentity.format(json);
-            if (format > NodeIdentity.FORMAT) {
-                throw refused(
-                        "the data folder " + file.getParent() + " has format " + format
-                                + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT,
-                        null);
-            } else if (format < 1) {
-                throw refused("the file " + file + " does not say whose folder this is", null);
-            } else if (format < NodeIdentity.FORMAT) {
-                throw refused(
-                        "the data folder " + file.getParent() + " has format " + format
-                                + ", which was never released and which this version does not read",
-                        null);
-            }
-            return NodeIdentity.decode(json);
-        } catch (JacksonException e) {
-            throw refused("the file " + file + " is damaged: it is not JSON", e);
-        } catch (IOException e) {
-            throw refused("the file " + file + " is damaged: " + e.getMessage(), e);
-        }
-    }
-
     private boolean isUnused() throws IOException {
-        return isUnused(root) && !Files.exists(root.resolve(IDENTITY));
+        return isUnused(root) && !Disk.exists(root.resolve(IDENTITY));
     }
 
     /** Whether the folder is empty, apart from what a crash may have left of the first node.json. */
@@ -318,7 +308,7 @@ public final class DataFolder implements AutoCloseable {
             lockFile = lock(root);
             return FolderContent.moveInside(root);
         } catch (IOException e) {
-            throw refused("cannot move aside what is in " + root + ": " + Disk.reason(e), e);
+            throw DataFolderException.of("cannot move aside what is in " + root, e);
         } finally {
             closeQuietly(lockFile);
         }
@@ -327,13 +317,24 @@ public final class DataFolder implements AutoCloseable {
     private void checkState() throws DataFolderException {
         if (identity.state() == State.RESTORING) {
             throw interrupted(root);
+        } else if (identity.state() == State.DIVERGED) {
+            throw refused(divergence(), null);
+        } else if (identity.state() == State.REMOVED && isLeftOut()) { // 0.5.0 has noted the removal over the takeover
+            identity = identity.with(State.LEFT_OUT, identity.origin());
         } else if (identity.state() == State.REMOVED) {
             throw refused(
-                    identity.nodeId() + " was removed from cluster " + identity.clusterId() + ", and the data folder "
-                            + root + " is of no more use; to bring the node back, remove the folder and run:"
+                    identity.nodeId() + " was removed from cluster " + identity.clusterId()
+                            + "; to bring the node back, move the data directory "
+                            + root + " away, and run:"
                             + " bin/trivet member add",
                     null);
         }
+    }
+
+    private boolean isLeftOut() {
+        Formation formation = identity.formation();
+        Takeover takeover = formation == null ? null : formation.takeover();
+        return takeover != null && takeover.removed().contains(identity.instance());
     }
 
     /** Applies only to a folder that no node has run on yet; after that the members are those in the Raft log. */
@@ -352,9 +353,9 @@ public final class DataFolder implements AutoCloseable {
      */
     private void checkLogIsThere() throws IOException, DataFolderException {
         Path log = raft().resolve("log");
-        boolean voted = Files.exists(raft().resolve("meta").resolve("raft_meta"));
-        boolean begun = Files.exists(store()) || identity.state() == State.MEMBER;
-        if ((begun && !Files.exists(log)) || (voted && !SegmentedLog.exists(log))) {
+        boolean voted = Disk.exists(raft().resolve("meta").resolve("raft_meta"));
+        boolean begun = Disk.exists(store()) || identity.state() == State.MEMBER;
+        if ((begun && !Disk.exists(log)) || (voted && !SegmentedLog.exists(log))) {
             throw refused(
                     "the data folder " + root
                             + " has lost its raft log, and with it what it has acknowledged; it must not"
@@ -377,8 +378,32 @@ public final class DataFolder implements AutoCloseable {
      * @throws IOException when it cannot be written; the folder then keeps the old one
      */
     public synchronized void update(NodeIdentity changed) throws IOException {
-        Disk.replace(root.resolve(IDENTITY), changed.encode());
+        IdentityFile.write(root.resolve(IDENTITY), changed);
         identity = changed;
+    }
+
+    /**
+     * Changes the identity of a member. Any other state stays: the first reason for which a node leaves its formation decides what its
+     * data is worth.
+     *
+     * @return whether it was a member
+     */
+    public synchronized boolean leave(NodeIdentity changed) throws IOException {
+        boolean wasMember = identity.state() == State.MEMBER;
+        if (wasMember) {
+            update(changed);
+        }
+        return wasMember;
+    }
+
+    /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
+    public String divergence() {
+        return identity.nodeId()
+                + " has writes that the cluster has lost, as when another member's data directory is put"
+                + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
+                + " --data-dir " + root
+                + " (docs/backup.md, \"A node has writes that the cluster lacks\"). Then move that"
+                + " directory away, and run bin/trivet member replace " + identity.nodeId();
     }
 
     private static DataFolderException refused(String message, @Nullable Throwable cause) {

@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** A {@link Formation} as a part of {@code node.json}. Earlier releases ignore the takeover. Stateless. */
 final class FormationJson {
@@ -39,7 +41,9 @@ final class FormationJson {
                 .put("committed_index", takeover.committedIndex())
                 .put("revision", takeover.revision())
                 .put("age_millis", takeover.age().toMillis())
-                .put("term", takeover.term());
+                .put("term", takeover.term())
+                .put("cluster_millis", takeover.clusterMillis());
+        takeover.reasons().forEach(node.putObject("reasons")::put);
         takeover.predecessors().forEach(node.putArray("predecessors")::add);
         takeover.voters().forEach(node.putArray("voters")::add);
         takeover.lost().forEach(node.putArray("lost")::add);
@@ -71,7 +75,12 @@ final class FormationJson {
                     number(node, "committed_index"),
                     number(node, "revision"),
                     Duration.ofMillis(number(node, "age_millis")),
-                    number(node, "term"));
+                    number(node, "term"),
+                    node.path("cluster_millis").asLong(),
+                    node.path("reasons").properties().stream()
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey,
+                                    reason -> reason.getValue().asText())));
         } catch (DateTimeParseException e) {
             throw new IOException("no time", e);
         }

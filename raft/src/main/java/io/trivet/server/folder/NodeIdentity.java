@@ -52,7 +52,9 @@ public record NodeIdentity(
         /** Other members have taken over without it; the formation is theirs. */
         LEFT_OUT,
         /** Removed from the cluster for ever. */
-        REMOVED
+        REMOVED,
+        /** Has committed entries that the cluster's log lacks, so it must never serve or vote again. */
+        DIVERGED
     }
 
     /** The identity of a new folder. */
@@ -77,7 +79,7 @@ public record NodeIdentity(
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** The content of node.json. */
+    /** As JSON, for {@link IdentityFile} and for other members. */
     public byte[] encode() throws IOException {
         ObjectNode node = JSON.createObjectNode()
                 .put("format", FORMAT)
@@ -90,11 +92,6 @@ public record NodeIdentity(
             FormationJson.write(formation, node.putObject("formation"));
         }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(node);
-    }
-
-    /** The format that the JSON declares, -1 when it declares none. */
-    static int format(byte[] json) throws IOException {
-        return JSON.readTree(json).path("format").asInt(-1);
     }
 
     /**

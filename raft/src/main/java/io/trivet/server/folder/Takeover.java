@@ -2,7 +2,10 @@ package io.trivet.server.folder;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * How the members that were left of a cluster have made a {@link Formation} of their own. They keep their logs, and the source adds the
@@ -18,6 +21,8 @@ import java.util.List;
  * @param revision the newest that both clusters are known to have
  * @param age how long before the takeover the data is known to have been up to date
  * @param term that of the new cluster's first configuration; the entry before it has the term before, and raises the revision
+ * @param clusterMillis the cluster's time, which has gone on while the members had no leader; 0 in a takeover of 0.5.0
+ * @param reasons what happened when each lost member was asked, by its id; empty in a takeover of 0.5.0
  */
 public record Takeover(
         Instant time,
@@ -29,7 +34,9 @@ public record Takeover(
         long committedIndex,
         long revision,
         Duration age,
-        long term) {
+        long term,
+        long clusterMillis,
+        Map<String, String> reasons) {
     private static final long LEAST_BUMP = 1_000_000_000;
 
     /** More than a cluster makes. */
@@ -43,6 +50,7 @@ public record Takeover(
         voters = List.copyOf(voters);
         lost = List.copyOf(lost);
         removed = List.copyOf(removed);
+        reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
     }
 
     /** By how much the revision is raised: by more than the old cluster can have made since the data was up to date. */

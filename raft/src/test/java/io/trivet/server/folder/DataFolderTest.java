@@ -1,17 +1,25 @@
 package io.trivet.server.folder;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.statemachine.command.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,5 +106,97 @@ class DataFolderTest {
 
     private static String get(Path path) throws Exception {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    @Test
+    void when_anyBitOfTheIdentityIsFlipped_then_itIsRefusedOrMeansTheSame() throws Exception {
+        NodeIdentity identity = member(null);
+        Path file = root.resolve("node.json");
+        IdentityFile.write(file, identity);
+        byte[] right = Files.readAllBytes(file);
+
+        for (int bit = 0; bit < right.length * Byte.SIZE; bit++) {
+            byte[] wrong = right.clone();
+            wrong[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(file, wrong);
+            try {
+                assertEquals(identity, IdentityFile.read(file), "bit " + bit);
+            } catch (DataFolderException e) {
+                assertTrue(e.getMessage().contains("is damaged"), e::getMessage);
+            }
+        }
+    }
+
+    @Test
+    void when_anEarlierReleaseHasWrittenTheIdentity_then_itGetsAChecksumThatItIgnores() throws Exception {
+        DataFolder.open(config).close();
+        Path file = root.resolve("node.json");
+        NodeIdentity identity = IdentityFile.read(file);
+        Files.write(file, identity.encode());
+
+        DataFolder.open(config).close();
+
+        assertTrue(IdentityFile.hasChecksum(file));
+        assertEquals(identity, NodeIdentity.decode(Files.readAllBytes(file)));
+    }
+
+    /** Linux answers EIO for the first page of a process's memory. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void when_theIdentityCannotBeRead_then_theDiskIsBlamed() throws Exception {
+        Files.createSymbolicLink(root.resolve("node.json"), Path.of("/proc/self/mem"));
+
+        assertTrue(assertThrows(DataFolderException.class, () -> DataFolder.open(config))
+                .isOfDisk());
+
+        Files.delete(root.resolve("node.json"));
+        Files.writeString(root.resolve("node.json"), "{");
+        assertFalse(assertThrows(DataFolderException.class, () -> DataFolder.open(config))
+                .isOfDisk());
+    }
+
+    @Test
+    void when_aNodeWasLeftOut_then_aRemovalDoesNotReplaceThat() throws Exception {
+        try (DataFolder data = DataFolder.open(config)) {
+            NodeIdentity member = member(null);
+            data.update(member);
+
+            assertTrue(data.leave(member.with(State.LEFT_OUT, member.origin())));
+            assertFalse(data.leave(member.with(State.REMOVED, member.origin())));
+            assertEquals(
+                    State.LEFT_OUT, IdentityFile.read(root.resolve("node.json")).state());
+        }
+    }
+
+    @Test
+    void when_theFifthReleaseHasNotedARemovalOverATakeover_then_theNodeIsLeftOut() throws Exception {
+        DataFolder.open(config).close();
+        List<String> others = List.of("other");
+        Takeover takeover = new Takeover(
+                Instant.EPOCH,
+                List.of("old"),
+                "other",
+                others,
+                List.of(),
+                List.of("mine"),
+                1,
+                1,
+                Duration.ZERO,
+                9,
+                0,
+                Map.of());
+        Files.write(
+                root.resolve("node.json"),
+                member(takeover).with(State.REMOVED, NodeIdentity.EMPTY).encode());
+
+        try (DataFolder data = DataFolder.open(config)) {
+            assertEquals(State.LEFT_OUT, data.identity().state());
+        }
+    }
+
+    private NodeIdentity member(Takeover takeover) {
+        Formation formation = new Formation("id", List.of(new Member("other", "its", "b:1", "b:2")), takeover);
+        return new NodeIdentity(
+                config.nodeId(), config.clusterId(), "mine", NodeIdentity.EMPTY, State.MEMBER, formation);
     }
 }
