@@ -62,7 +62,7 @@ public final class SegmentedLog implements Closeable {
 
     /** Whether a folder contains a log. */
     public static boolean exists(Path folder) throws IOException {
-        return Files.isDirectory(folder) && Disk.list(folder).stream().anyMatch(SegmentedLog::has);
+        return Disk.exists(folder) && Disk.list(folder).stream().anyMatch(SegmentedLog::has);
     }
 
     /** Whether a file belongs to a log, judging by its name. */

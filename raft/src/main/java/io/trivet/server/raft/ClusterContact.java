@@ -9,6 +9,9 @@ public interface ClusterContact {
     /** As {@link ReplicatedLog#staleness}. The node has reads confirmed by itself whenever no client does. */
     @Nullable Duration staleness();
 
+    /** As {@link io.trivet.server.raft.storage.DiskHealth#hang}. */
+    String hang();
+
     /** For a node that gets no read confirmed. Blocks for up to a second for each other voter; one thread at a time. */
     Contact contact();
 }

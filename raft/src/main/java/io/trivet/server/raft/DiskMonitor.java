@@ -1,65 +1,217 @@
 package io.trivet.server.raft;
 
-import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.concurrent.Threads;
-import io.trivet.server.raft.membership.CachedRaftState;
-import io.trivet.server.raft.membership.ClusterAdmin;
-import io.trivet.server.raft.membership.RaftContext;
-import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.statemachine.command.DamagedException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands over the leadership when this node's disk hangs. The leader applies nothing that its own log has not synced, so all
- * writes would wait for that disk. Followers hear the leader as before, and would not ask for an election. Used by one thread.
+ * Takes a node whose disk fails out of the way. A leader applies nothing that its own log has not synced, and acknowledges nothing that its
+ * own store has not applied. So all writes would wait for its disk, while the followers hear it and ask for no election. It hands over:
+ *
+ * <ul>
+ *   <li>when its log has not synced for an election timeout what a quorum has,
+ *   <li>when its store has been in one call for two election timeouts, and another voter has applied more,
+ *   <li>when its syncs have been slow for five seconds, and those of a quorum are ten times as fast,
+ *   <li>when its data is damaged. Such a node exits, but not while the others need its vote.
+ * </ul>
+ *
+ * <p>Has a thread of its own, which never waits for the disk.
  */
 final class DiskMonitor {
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
     static final Duration INTERVAL = Duration.ofMillis(50);
 
-    private final Scheduler scheduler;
-    private final ClusterAdmin cluster;
-    private final CachedRaftState raftState;
-    private final RaftStorage storage;
-    private final Duration patience;
-    private long triedAt;
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration SLOW_SYNC = Duration.ofMillis(100);
+    private static final int SLOWER = 10;
+    private static final long SLOW_FOR_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long BETWEEN_SLOW_HANDOVERS_NANOS =
+            Duration.ofMinutes(1).toNanos();
 
-    /**
-     * @param patience how long this node's log may be writing what a majority has synced meanwhile, and how long until the
-     *     next attempt
-     */
-    DiskMonitor(RaftContext context, ClusterAdmin cluster, RaftStorage storage, Duration patience) {
-        this.scheduler = context.scheduler();
-        this.cluster = cluster;
-        this.raftState = context.raftState();
-        this.storage = storage;
-        this.patience = patience;
-        this.triedAt = scheduler.nanoTime() - patience.toNanos();
+    /** The cluster, as far as this class needs it. Nothing blocks. */
+    interface Cluster {
+
+        boolean isLeader();
+
+        /** For how many nanoseconds this node's log has been writing entries that a quorum has synced meanwhile. */
+        long heldUpNanos();
+
+        /** Completes within about half a second. */
+        CompletableFuture<Voters> ask();
+
+        /**
+         * Hands over the leadership.
+         *
+         * @param to null for the best voter that answers
+         * @param patience how long the entries in flight may take
+         */
+        void handOver(@Nullable MemberView to, Duration patience);
     }
 
-    /** Returns how long until it has to be called again: a disk that writes nothing now cannot have hung for too long before. */
+    /**
+     * How the voters do.
+     *
+     * @param own this node
+     * @param sound the other voters that answer, and whose disks work
+     * @param answering how many other voters answer
+     * @param quorum how many voters make one
+     */
+    record Voters(MemberStatus own, List<MemberView> sound, int answering, int quorum) {}
+
+    private final Scheduler scheduler;
+    private final Cluster cluster;
+    private final DiskHealth health;
+    private final FatalErrorHandler fatal;
+    private final Duration patience;
+    private final Duration pause;
+    private final Executor thread;
+    private long triedAt;
+    private long quickAt;
+    private long syncs;
+    private long syncedAt;
+    private long slowHandoverAt;
+    private boolean hangs;
+
+    /**
+     * @param patience the election timeout
+     * @param thread runs {@link #check}
+     */
+    DiskMonitor(
+            Scheduler scheduler,
+            Cluster cluster,
+            DiskHealth health,
+            FatalErrorHandler fatal,
+            Duration patience,
+            Executor thread) {
+        this.scheduler = scheduler;
+        this.cluster = cluster;
+        this.health = health;
+        this.fatal = fatal;
+        this.patience = patience;
+        this.pause = Collections.min(List.of(patience, LONGEST_PAUSE));
+        this.thread = thread;
+        this.quickAt = scheduler.nanoTime();
+        this.syncedAt = quickAt;
+        this.triedAt = quickAt - patience.toNanos();
+        this.slowHandoverAt = quickAt - BETWEEN_SLOW_HANDOVERS_NANOS;
+    }
+
+    /** Returns how long until it has to be called again: a disk that does nothing now cannot have hung for too long before. */
     Duration check() {
-        long nanos = storage.holdsUpFor(raftState.committedIndex());
         long now = scheduler.nanoTime();
-        if (nanos > patience.toNanos() && cluster.isLeader() && now - triedAt > patience.toNanos()) {
+        if (health.syncTime().compareTo(SLOW_SYNC) <= 0) {
+            quickAt = now;
+        }
+        if (health.syncs() != syncs) {
+            syncs = health.syncs();
+            syncedAt = now;
+        }
+        if (now - triedAt >= pause.toNanos() && act(now)) {
             triedAt = now;
+        }
+        logHang();
+        boolean isBusy = health.log().isRunning() || health.apply().isRunning();
+        return isBusy ? INTERVAL : pause;
+    }
+
+    /** Returns whether anything was tried. */
+    private boolean act(long now) {
+        DamagedException damage = health.damage();
+        long heldUp = cluster.heldUpNanos();
+        if (heldUp > patience.toNanos() && cluster.isLeader()) {
+            cluster.handOver(null, Duration.ZERO); // the entries in flight wait for this disk
             LOG.warn(
                     "this node's disk has synced nothing for {} ms, while others did: another is to lead",
-                    TimeUnit.NANOSECONDS.toMillis(nanos));
-            Deadline deadline = Deadline.after(patience.multipliedBy(2), scheduler);
-            // The entries in flight get no time to end, as they wait for this disk.
-            cluster.handOverLeadership(Duration.ZERO, deadline).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    LOG.warn(
-                            "nobody took over the leadership: {}",
-                            Threads.unwrap(failure).getMessage());
-                }
-            });
+                    TimeUnit.NANOSECONDS.toMillis(heldUp));
+        } else if (isStoreStuck() && cluster.isLeader()) {
+            cluster.ask().thenAcceptAsync(this::leaveStuck, thread);
+        } else if (damage != null) {
+            cluster.ask().thenAcceptAsync(voters -> leaveDamaged(voters, damage), thread);
+        } else if (isSlow(now) && cluster.isLeader()) {
+            cluster.ask().thenAcceptAsync(this::leaveSlow, thread);
+        } else {
+            return false;
         }
-        return storage.isWriting() ? INTERVAL : patience;
+        return true;
+    }
+
+    private boolean isStoreStuck() {
+        return health.apply().nanos() > 2 * patience.toNanos();
+    }
+
+    /** An entry that takes long does so on all members. No response may arrive if this node's I/O threads wait for the store too. */
+    private void leaveStuck(Voters voters) {
+        MemberView best = best(voters.sound());
+        boolean isBehind = best == null
+                ? voters.answering() == 0 && voters.quorum() > 1
+                : best.status().appliedIndex() > voters.own().appliedIndex();
+        if (isBehind && isStoreStuck()) {
+            cluster.handOver(best, Duration.ZERO);
+            LOG.warn(
+                    "this node's store has applied nothing for {} ms: another is to lead",
+                    TimeUnit.NANOSECONDS.toMillis(health.apply().nanos()));
+        }
+    }
+
+    private void leaveDamaged(Voters voters, DamagedException damage) {
+        MemberView best = best(voters.sound());
+        if (best != null && cluster.isLeader()) {
+            cluster.handOver(best, patience);
+        } else if (voters.sound().size() >= voters.quorum()) {
+            fatal.halt("this node's data is damaged, so replace it: " + damage.getMessage(), damage);
+        }
+    }
+
+    /** A median that has not changed for lack of writes says nothing of the disk as it is now. */
+    private boolean isSlow(long now) {
+        return syncedAt - quickAt >= SLOW_FOR_NANOS
+                && now - syncedAt < SLOW_FOR_NANOS
+                && now - slowHandoverAt >= BETWEEN_SLOW_HANDOVERS_NANOS;
+    }
+
+    /** With fewer quick voters than a quorum, each write would still wait for a slow one. */
+    private void leaveSlow(Voters voters) {
+        Duration own = voters.own().syncTime();
+        List<MemberView> quick = voters.sound().stream()
+                .filter(voter -> !voter.status().syncTime().isZero())
+                .filter(voter -> voter.status().syncTime().multipliedBy(SLOWER).compareTo(own) < 0)
+                .toList();
+        if (quick.size() >= voters.quorum() && own.compareTo(SLOW_SYNC) > 0) {
+            slowHandoverAt = scheduler.nanoTime();
+            cluster.handOver(best(quick), patience.multipliedBy(2));
+            LOG.warn(
+                    "this node's disk takes {} ms for a sync, {} times as long as the others' or more: another is to lead",
+                    own.toMillis(),
+                    SLOWER);
+        }
+    }
+
+    private static @Nullable MemberView best(List<MemberView> voters) {
+        return voters.stream()
+                .max(Comparator.comparingLong(voter -> voter.status().appliedIndex()))
+                .orElse(null);
+    }
+
+    private void logHang() {
+        String hang = health.hang();
+        if (hangs == hang.isEmpty()) {
+            hangs = !hangs;
+            LOG.warn("{}", hangs ? "this node cannot serve: " + hang : "this node's disk works again");
+        }
     }
 }

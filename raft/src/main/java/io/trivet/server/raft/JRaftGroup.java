@@ -5,8 +5,12 @@ import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.LearnerStart;
+import com.alipay.sofa.jraft.core.NodeLog;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DivergedException;
 import io.trivet.server.raft.election.ElectionTimers;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -36,12 +40,19 @@ final class JRaftGroup implements AutoCloseable {
     /**
      * Opens the log, the vote and the snapshots, and starts the node.
      *
+     * @throws DivergedException when the log has another entry than the store has applied
      * @throws RuntimeException when they cannot be used, or are older than the store
      */
-    Node start(Store store) {
+    Node start(Store store, DataFolder folder) {
         long applied = store.appliedIndex(); // a node that runs may apply entries at once
+        long appliedTerm = store.appliedTerm();
         Node jraft = ElectionTimers.heldDuring(() -> group.start(false));
         check(jraft, applied);
+        LogManager log = NodeLog.of(jraft);
+        // Releases up to 0.5.0 let a leader replace such entries.
+        if (applied >= log.getFirstLogIndex() && log.getTerm(applied) != appliedTerm) {
+            throw new DivergedException(folder);
+        }
         LearnerStart.complete(jraft);
         return jraft;
     }

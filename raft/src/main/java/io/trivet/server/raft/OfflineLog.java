@@ -2,7 +2,9 @@ package io.trivet.server.raft;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.JRaftLogStorage;
 import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
@@ -13,9 +15,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Applies what a stopped node would apply at its next start: its last snapshot and its whole log. */
+/** Applies the last snapshot and the log of a node whose Raft does not run. */
 public final class OfflineLog {
+    private static final Logger LOG = LoggerFactory.getLogger(OfflineLog.class);
     private static final int MAX_BATCH_ENTRIES = 512;
     private static final int MAX_BATCH_BYTES = 8 << 20;
 
@@ -37,7 +42,30 @@ public final class OfflineLog {
             throw new IOException("there is no raft log");
         }
         try (SegmentedLog records = SegmentedLog.forReading(log)) {
-            replay(records, covered, store);
+            replay(records, covered, records.lastIndex(), store);
+        }
+    }
+
+    /**
+     * Brings a store that a crash has set back to where it was, before its node starts; see {@link AppliedFile}. Does nothing if the
+     * log does not have that entry.
+     *
+     * @param raft the node's {@code raft} directory, which this call does not change
+     * @param committed the last entry that the node has applied
+     * @throws IOException as {@link #replay}
+     */
+    static void recover(Path raft, LogId committed, Store store) throws IOException {
+        long before = store.appliedIndex();
+        if (committed.getIndex() <= before) {
+            return;
+        }
+        try (SegmentedLog records = SegmentedLog.forReading(raft.resolve("log"))) {
+            LogEntry entry = JRaftLogStorage.decode(records.read(committed.getIndex()));
+            if (entry != null && entry.getId().equals(committed)) {
+                long covered = Math.max(loadSnapshot(raft.resolve("snapshot"), store), store.appliedIndex());
+                replay(records, covered, committed.getIndex(), store);
+                LOG.info("applied the entries after index {} again, up to revision {}", before, store.revision());
+            }
         }
     }
 
@@ -60,9 +88,8 @@ public final class OfflineLog {
         return newest;
     }
 
-    private static void replay(SegmentedLog log, long covered, Store store) throws IOException {
+    private static void replay(SegmentedLog log, long covered, long last, Store store) throws IOException {
         long first = log.firstIndex();
-        long last = log.lastIndex();
         if (last >= first && first > covered + 1) {
             throw new IOException("the raft log begins at index " + first + ", but the store ends at " + covered
                     + "; what was between them is lost");

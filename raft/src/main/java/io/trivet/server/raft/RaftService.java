@@ -8,6 +8,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Takeover;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
@@ -22,8 +23,10 @@ import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.RemovalMonitor;
 import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.peer.MemberNetwork;
+import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -40,6 +43,10 @@ import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.storage.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -99,6 +106,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
      * @param tls for the connections between members; null for connections without
      * @throws NotAdmittedException when the node must not take part as it is
      * @throws RemovedException when it was removed from the cluster
+     * @throws io.trivet.server.folder.DivergedException when it has writes that the cluster lacks
      * @throws RuntimeException when the log or the vote cannot be used, or the address cannot be listened on
      */
     public static RaftService start(
@@ -134,6 +142,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         private final Metrics metrics;
         private final TimerThread timer;
         private final TimerThread memberThread;
+        private final TimerThread diskThread;
+        private final AppliedFile appliedFile;
         private final MemberNetwork network;
         private final RaftStorage storage;
         private final PeerService peers;
@@ -161,6 +171,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             rpcThreads = scheduler.pool("trivet-rpc", RPC_THREADS);
             timer = scheduler.timer("trivet-raft-timer");
             memberThread = scheduler.timer("trivet-raft-members");
+            diskThread = scheduler.timer("trivet-disk-monitor");
+            appliedFile = new AppliedFile(scheduler, folder.raft());
             JRaftGlobals.load();
             peers = new PeerService(config, folder);
             network = new MemberNetwork(scheduler, config, clients, tls, peers);
@@ -169,6 +181,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         }
 
         RaftService start(Consumer<String> waiting) throws InterruptedException {
+            recoverStore();
             LogFork.complete(folder, store);
             network.listen();
             memberThread.execute(new ReachableCheck(config));
@@ -190,13 +203,19 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     nanos -> leaderless.record(nanos, TimeUnit.NANOSECONDS));
             AppliedProgress progress = new AppliedProgress(store);
             ClusterClock clock = new ClusterClock(store::time, leadership, scheduler::nanoTime);
+            Takeover takeover = members.formation().takeover();
+            clock.notBefore(takeover == null ? 0 : takeover.clusterMillis());
             Runnable applied = () -> {
                 clock.entriesApplied();
                 progress.storeAdvanced();
             };
             LogApplier applier = new LogApplier(
                     scheduler,
-                    storage::awaitSynced,
+                    (index, term) -> {
+                        storage.awaitSynced(index, term);
+                        appliedFile.write(index, term);
+                    },
+                    storage.health().apply(),
                     store,
                     storage.snapshots(),
                     leadership,
@@ -206,7 +225,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             JRaftGroup started =
                     new JRaftGroup(config, groupId, members.firstVoters(), applier, storage, network.rpcServer());
             group = started;
-            Node jraft = started.start(store);
+            Node jraft = started.start(store, folder);
             storage.started(jraft);
             RaftContext context = RaftContext.open(
                     scheduler, config, jraft, network.transport(), members, leadership, store, version, storage);
@@ -237,16 +256,26 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             Reads reads = Reads.open(
                     config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
 
-            OwnLog ownLog = new OwnLog(config, context, store, storage, network.leaderConnection(), reads::staleness);
-            succession.start(ownLog, () -> {
+            OwnLog ownLog = new OwnLog(
+                    config, context, store, storage, network.leaderConnection(), reads::staleness, clock::millis);
+            Runnable leaveRaft = () -> {
                 network.leaveRaft();
                 writes.stop();
-            });
+            };
+            succession.start(ownLog, leaveRaft);
+            DivergenceCheck divergence =
+                    new Divergence(jraft, storage, appliedFile, store, folder, leaveRaft, fatal).check();
+            RaftGuards guards = new RaftGuards(
+                    divergence::accepts,
+                    divergence::accepts,
+                    storage.snapshots().offers()::maySend,
+                    storage::waitsForVote);
 
             // Only after the checks above may this node vote and acknowledge entries.
             Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
             elections = begun;
-            network.takePartInRaft(rpcThreads, begun, members.formation().firstTerm());
+            network.takePartInRaft(
+                    rpcThreads, begun, guards, members.formation().firstTerm());
             PeerReports reports = new PeerReports(context);
             peers.ready(
                     groupId,
@@ -272,16 +301,31 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.every(
                     MemberMonitor.INTERVAL,
                     new MemberMonitor(context, sender, level, lag, snapshots, raftMetrics, timer));
-            DiskMonitor disk =
-                    new DiskMonitor(context, admin, storage, config.raft().electionTimeout());
-            timer.repeat(DiskMonitor.INTERVAL, disk::check);
+            monitorDisk(context, admin);
             storage.space().start();
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
             return new RaftService(this, writes, log, admin, context, reports);
         }
 
+        /** Everything that starts later reads members, tokens, revision and time from the store. */
+        private void recoverStore() {
+            try {
+                OfflineLog.recover(folder.raft(), appliedFile.read(), store);
+            } catch (IOException e) {
+                throw new UncheckedIOException("the raft log cannot be opened: " + Disk.reason(e), e);
+            }
+        }
+
+        private void monitorDisk(RaftContext context, ClusterAdmin admin) {
+            Duration timeout = config.raft().electionTimeout();
+            MonitoredCluster cluster = new MonitoredCluster(context, admin, storage, timeout);
+            DiskMonitor monitor = new DiskMonitor(scheduler, cluster, storage.health(), fatal, timeout, diskThread);
+            diskThread.repeat(DiskMonitor.INTERVAL, monitor::check);
+        }
+
         void close() {
             timer.close();
+            diskThread.close();
             if (elections != null) {
                 elections.close();
             }
@@ -294,6 +338,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             if (group != null) {
                 group.close();
             }
+            appliedFile.close();
             network.close();
             rpcThreads.shutdown();
         }
@@ -332,6 +377,16 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
     @Override
     public @Nullable Duration staleness() {
         return log.staleness();
+    }
+
+    @Override
+    public String hang() {
+        return resources.storage.health().hang();
+    }
+
+    /** Says that a file of the store is damaged. The node exits as soon as the others are a quorum without it. */
+    public void damaged(DamagedException found) {
+        resources.storage.health().damaged(found);
     }
 
     @Override

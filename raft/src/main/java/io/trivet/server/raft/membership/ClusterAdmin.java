@@ -9,6 +9,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Newcomer;
@@ -163,10 +164,25 @@ public final class ClusterAdmin {
         if (!isLeader() || members.list().size() < 2) {
             return CompletableFuture.completedFuture(null);
         }
+        return findSuccessor(deadline).thenCompose(to -> transfer.start(to, patience, deadline));
+    }
+
+    /**
+     * The same for a leader whose disk fails: also while the voters change.
+     *
+     * @param to null for the best voter that answers
+     */
+    public CompletableFuture<Void> abdicate(@Nullable Member to, Duration patience, Deadline deadline) {
+        long term = term();
+        CompletableFuture<PeerId> successor =
+                to == null ? findSuccessor(deadline) : CompletableFuture.completedFuture(PeerIds.of(to.raft()));
+        return successor.thenCompose(peer -> transfer.force(peer, term, patience, deadline));
+    }
+
+    private CompletableFuture<PeerId> findSuccessor(Deadline deadline) {
         return Deadline.after(half(deadline), context.scheduler()) // a member may be down
                 .bound(context.ask(), () -> FailureException.unknown("a member does not answer"))
-                .handle((status, late) -> late == null ? successor(status) : PeerId.ANY_PEER)
-                .thenCompose(to -> transfer.start(to, patience, deadline));
+                .handle((status, late) -> late == null ? successor(status) : PeerId.ANY_PEER);
     }
 
     private static Duration half(Deadline deadline) {
@@ -174,13 +190,15 @@ public final class ClusterAdmin {
     }
 
     /**
-     * The voter that answers and has applied the most. JRaft would choose by the log alone, and while nothing is written
+     * The voter that answers, has a sound disk, and has applied the most. JRaft would choose by the log alone, and while nothing is written
      * a member that has stopped has as much as the others. It still does where no voter has answered in time.
      */
     static PeerId successor(ClusterStatus status) {
         return status.members().stream()
                 .filter(member -> member.status().role() == Role.FOLLOWER)
-                .max(Comparator.comparingLong(member -> member.status().appliedIndex()))
+                .max(Comparator.comparing(
+                                (MemberView member) -> member.status().fault().isEmpty())
+                        .thenComparingLong(member -> member.status().appliedIndex()))
                 .map(member -> PeerIds.of(member.member().raft()))
                 .orElse(PeerId.ANY_PEER);
     }

@@ -12,7 +12,9 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,8 +92,7 @@ public final class ClusterJoin {
         Formation formation = new ClusterJoin(scheduler, config, folder, transport, waiting).await();
         String instance = folder.identity().instance();
         Members members = new Members(store, formation, instance, config);
-        if (members.current().removed().contains(instance)) {
-            MemberCheck.noteRemoved(folder);
+        if (members.current().removed().contains(instance) && MemberCheck.noteRemoved(folder)) {
             throw RemovedException.of(config.nodeId());
         }
         MemberCheck.checkLists(config, members, folder.root());
@@ -234,7 +235,7 @@ public final class ClusterJoin {
         try {
             folder.update(folder.identity().admitted(formation));
         } catch (IOException e) {
-            throw new NotAdmittedException("cannot write " + folder.root() + ": " + e.getMessage());
+            throw new UncheckedIOException("cannot write " + folder.root() + ": " + Disk.reason(e), e);
         }
     }
 

@@ -7,6 +7,9 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Voters;
 import com.alipay.sofa.jraft.entity.Ballot;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure;
@@ -16,6 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Transfers this node's leadership to another member (Ongaro's dissertation, 3.10) and waits until another node leads.
@@ -49,16 +53,60 @@ final class LeadershipTransfer {
      *     begin or was given up, and {@link Failure.Unknown} at the deadline
      */
     CompletableFuture<Void> start(PeerId to, Duration patience, Deadline deadline) {
+        return start(to, patience, deadline, () -> await(node.transferLeadershipTo(to), deadline));
+    }
+
+    /**
+     * As {@link #start}, for a leader that cannot work. JRaft begins no transfer while it gives a member a vote, which may never end with
+     * this leader. The other voter is told to begin an election then, and the future completes when it has.
+     *
+     * @param term the one that this node leads
+     */
+    CompletableFuture<Void> force(PeerId to, long term, Duration patience, Deadline deadline) {
+        return start(to, patience, deadline, () -> {
+            Status status = node.transferLeadershipTo(to);
+            boolean isChanging = status.getRaftError() == RaftError.EBUSY && node.isLeader(false);
+            return isChanging && !to.equals(PeerId.ANY_PEER) ? elect(to, term) : await(status, deadline);
+        });
+    }
+
+    private CompletableFuture<Void> start(
+            PeerId to, Duration patience, Deadline deadline, Supplier<CompletableFuture<Void>> step) {
         if (to.equals(node.getNodeId().getPeerId())) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null)
-                .thenComposeAsync(onThread -> drain.stepDown(patience, thread, () -> begin(to, deadline)), thread);
+                .thenComposeAsync(onThread -> drain.stepDown(patience, thread, step), thread);
         return deadline.bound(transfer, LeadershipTransfer::late); // the thread may be blocked for longer
     }
 
-    private CompletableFuture<Void> begin(PeerId to, Deadline deadline) {
-        Status status = node.transferLeadershipTo(to);
+    private CompletableFuture<Void> elect(PeerId to, long term) {
+        TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
+                .setGroupId(node.getGroupId())
+                .setServerId(node.getNodeId().getPeerId().toString())
+                .setPeerId(to.toString())
+                .setTerm(term)
+                .build();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        int timeout = node.getOptions().getElectionTimeoutMs();
+        ((NodeImpl) node)
+                .getRpcService()
+                .timeoutNow(to.getEndpoint(), request, timeout, new RpcResponseClosureAdapter<>() {
+                    @Override
+                    public void run(Status status) {
+                        if (status.isOk() && getResponse().getSuccess()) {
+                            begun.complete(null);
+                        } else {
+                            begun.completeExceptionally(FailureException.unavailable(
+                                    Cause.TRANSFER_FAILED, "the member has begun no election"));
+                        }
+                    }
+                });
+        return begun;
+    }
+
+    /** @param status JRaft's, when it was asked for the transfer */
+    private CompletableFuture<Void> await(Status status, Deadline deadline) {
         if (!status.isOk()) {
             throw FailureException.unavailable(
                     Cause.TRANSFER_FAILED, "the transfer did not begin: " + status.getErrorMsg());

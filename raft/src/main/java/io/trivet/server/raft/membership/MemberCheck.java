@@ -16,13 +16,18 @@ final class MemberCheck {
 
     private MemberCheck() {}
 
-    /** Notes in the data folder that the cluster has removed it, so that the node does not start again. */
-    static void noteRemoved(DataFolder folder) {
+    /**
+     * Notes in the data folder that the cluster has removed it, so that the node does not start again.
+     *
+     * @return false when the node has left the cluster for another reason before, which stays noted
+     */
+    static boolean noteRemoved(DataFolder folder) {
         try {
-            folder.update(
+            return folder.leave(
                     folder.identity().with(State.REMOVED, folder.identity().origin()));
         } catch (IOException e) {
             LOG.error("cannot note in {} that the node was removed", folder.root(), e);
+            return true;
         }
     }
 

@@ -86,7 +86,9 @@ public final class OwnStatus implements OwnCondition {
                 clusterLevel(),
                 shortage(),
                 storage.loading(),
-                known);
+                known,
+                storage.health().fault(),
+                storage.health().syncTime());
     }
 
     private Role role() {

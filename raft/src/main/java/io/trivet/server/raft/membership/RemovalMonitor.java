@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  * Detects that this node was removed from the cluster. The others no longer send anything to a removed member, so it
  * may never find its removal in its own log. When this node has known no leader for a while, it asks the others, and
  * logs which of them do not answer. It also asks while it waits for space for a snapshot: a leader that is giving it a
- * vote changes no other voter until it has caught up or ended. Runs on the timer.
+ * vote changes no other voter until it has caught up or ended. Only its own formation can remove it: one that
+ * has taken over lists the nodes that it has left out as removed too, and these may have the only copy of some writes. Runs on the timer.
  */
 public final class RemovalMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalMonitor.class);
@@ -80,6 +81,7 @@ public final class RemovalMonitor implements Runnable {
                 context.transport().introduction(member.raft(), deadline).thenAccept(introduction -> {
                     if (introduction != null
                             && introduction.confirmed()
+                            && introduction.isOf(members.formation())
                             && introduction.hasRemoved(members.instance())) {
                         reportRemoved();
                     }
@@ -95,7 +97,9 @@ public final class RemovalMonitor implements Runnable {
     }
 
     private void end() {
-        MemberCheck.noteRemoved(folder);
+        if (!MemberCheck.noteRemoved(folder)) {
+            return;
+        }
         fatal.removed(context.self() + " was removed from the cluster, whose members are "
                 + members.current().members().stream().map(Member::id).toList());
     }

@@ -6,18 +6,25 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Sends a part of a snapshot, of the length that was asked for. JRaft's own processor sends a full buffer even when less was
  * asked for. Over a slow line that delays heartbeats until the member seems dead.
  */
 final class GetFileProcessor extends GetFileRequestProcessor {
-    GetFileProcessor(Executor executor) {
+    private final Predicate<GetFileRequest> maySend;
+
+    GetFileProcessor(Executor executor, Predicate<GetFileRequest> maySend) {
         super(executor);
+        this.maySend = maySend;
     }
 
     @Override
     public Message processRequest(GetFileRequest request, RpcRequestClosure done) {
+        if (!maySend.test(request)) {
+            return RaftGuards.refusal("this node's copy of the file cannot be used");
+        }
         Message answer = super.processRequest(request, done);
         return answer instanceof GetFileResponse part && part.getData().size() > request.getCount()
                 ? shortened(part, (int) request.getCount())

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.peer;
 
+import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -17,6 +18,11 @@ public record Introduction(NodeIdentity identity, Membership membership, int lev
 
     public boolean isMember() {
         return identity.state() == NodeIdentity.State.MEMBER;
+    }
+
+    public boolean isOf(Formation formation) {
+        Formation own = identity.formation();
+        return own != null && own.id().equals(formation.id());
     }
 
     public boolean hasRemoved(String instance) {

@@ -16,7 +16,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnection;
-import io.trivet.server.transport.PeerConnections;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -45,13 +44,17 @@ final class JRaftRpcClient implements RpcClient {
             ErrorResponse.newBuilder().setErrorCode(0).build();
 
     private final Map<Endpoint, PeerConnection> connections = new ConcurrentHashMap<>();
-    private @Nullable PeerConnections factory;
+
+    /** The last term in which each member has accepted this node's log. */
+    private final Map<Endpoint, Long> acceptedIn = new ConcurrentHashMap<>();
+
+    private MemberNetwork.@Nullable ConnectionSource source;
     private volatile @Nullable ReplicatorGroup replicators;
 
     /** @param options the node's; their service factory is the {@link MemberNetwork.ConnectionSource} */
     @Override
     public boolean init(RpcOptions options) {
-        factory = ((MemberNetwork.ConnectionSource) ((NodeOptions) options).getServiceFactory()).connections();
+        source = (MemberNetwork.ConnectionSource) ((NodeOptions) options).getServiceFactory();
         return true;
     }
 
@@ -63,7 +66,8 @@ final class JRaftRpcClient implements RpcClient {
     private PeerConnection connection(Endpoint to) {
         return connections.computeIfAbsent(
                 to,
-                member -> Objects.requireNonNull(factory)
+                member -> Objects.requireNonNull(source)
+                        .connections()
                         .to(PeerIds.host(member), member.getPort(), () -> connected(member)));
     }
 
@@ -124,12 +128,25 @@ final class JRaftRpcClient implements RpcClient {
             InvokeCallback callback,
             long timeoutMillis) {
         boolean few = isFewEntries(request);
-        ask(endpoint, request, timeoutMillis, (answer, failure) -> {
+        AppendEntriesRequest first = request instanceof AppendEntriesRequest entries
+                        && acceptedIn.getOrDefault(endpoint, 0L) < entries.getTerm()
+                ? entries
+                : null;
+        ask(endpoint, first == null ? request : withChecksum(first), timeoutMillis, (answer, failure) -> {
+            boolean isAccepted = answer instanceof AppendEntriesResponse response && response.getSuccess();
+            if (isAccepted && first != null && first.hasData()) { // a heartbeat may name no entry
+                acceptedIn.merge(endpoint, first.getTerm(), Math::max);
+            }
             // For any other answer, JRaft may read much of its log to let a member catch up, or wait for the node's
             // lock.
-            boolean quick = few && answer instanceof AppendEntriesResponse response && response.getSuccess();
+            boolean quick = few && isAccepted;
             Threads.execute(quick ? Runnable::run : callback.executor(), () -> callback.complete(answer, failure));
         });
+    }
+
+    private AppendEntriesRequest withChecksum(AppendEntriesRequest request) {
+        EntryChecksum checksum = EntryChecksum.upTo(request.getPrevLogIndex(), Objects.requireNonNull(source)::entry);
+        return checksum == null ? request : checksum.addTo(request);
     }
 
     private static boolean isFewEntries(Object request) {

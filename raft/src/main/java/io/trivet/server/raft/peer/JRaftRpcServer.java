@@ -3,9 +3,12 @@ package io.trivet.server.raft.peer;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
@@ -79,11 +82,20 @@ final class JRaftRpcServer implements RpcServer {
      *
      * @param executor for snapshots, which may keep its threads busy for long
      * @param votes has an executor for all that belongs to elections
+     * @param termThread one thread, for entries and heartbeats that may wait for the disk
      */
-    void takePartInRaft(Executor executor, VoteRequestProcessor votes) {
-        registerProcessor(new AppendEntriesProcessor());
-        registerProcessor(new GetFileProcessor(executor));
-        registerProcessor(new InstallSnapshotRequestProcessor(executor));
+    void takePartInRaft(Executor executor, VoteRequestProcessor votes, RaftGuards guards, Executor termThread) {
+        registerProcessor(new AppendEntriesProcessor(guards, termThread));
+        registerProcessor(new GetFileProcessor(executor, guards.files()));
+        registerProcessor(new InstallSnapshotRequestProcessor(executor) {
+            @Override
+            public com.google.protobuf.@Nullable Message processRequest0(
+                    RaftServerService node, InstallSnapshotRequest request, RpcRequestClosure done) {
+                return guards.snapshots().test(request)
+                        ? super.processRequest0(node, request, done)
+                        : RaftGuards.refusal("this node has applied other entries");
+            }
+        });
         registerProcessor(votes);
         registerProcessor(new PingRequestProcessor(Runnable::run));
         registerProcessor(new TimeoutNowRequestProcessor(votes.executor()));

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.peer;
 
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
@@ -20,9 +21,12 @@ import org.jspecify.annotations.Nullable;
  * continue with them.
  */
 public final class MemberNetwork implements AutoCloseable {
-    /** A JRaft service factory that also has the connections for JRaft's messages. JRaft's client gets nothing else. */
+    /** A JRaft service factory that also has the connections and the log for JRaft's messages. JRaft's client gets nothing else. */
     public interface ConnectionSource {
         PeerConnections connections();
+
+        /** An entry that this node's log has synced; null for any other. */
+        @Nullable LogEntry entry(long index);
     }
 
     /** JRaft may block one for each candidate, as it waits for its lock and its log. */
@@ -32,6 +36,7 @@ public final class MemberNetwork implements AutoCloseable {
     private final IoThreads requestThread = IoThreads.start("trivet-members", 1);
     private final IoThreads replicationThread = IoThreads.start("trivet-replication", 1);
     private final ExecutorService voteThreads;
+    private final ExecutorService termThread;
     private final PeerConnections replication;
     private final PeerConnections requests;
     private final LeaderConnection leader;
@@ -53,6 +58,7 @@ public final class MemberNetwork implements AutoCloseable {
             Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         address = config.raft().listen();
         voteThreads = scheduler.pool("trivet-votes", VOTE_THREADS);
+        termThread = scheduler.pool("trivet-term", 1);
         leader = new LeaderConnection(scheduler);
         replication = new PeerConnections(scheduler, replicationThread, tls);
         requests = new PeerConnections(scheduler, clients, tls);
@@ -78,8 +84,8 @@ public final class MemberNetwork implements AutoCloseable {
      * @param executor for snapshots, which JRaft receives and sends on the thread of the request
      * @param firstTerm that of the formation's first entry
      */
-    public void takePartInRaft(Executor executor, PreVoteRules rules, long firstTerm) {
-        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules, firstTerm));
+    public void takePartInRaft(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
+        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules, firstTerm), guards, termThread);
     }
 
     /** From now on this node neither votes nor acknowledges entries, also if {@link #takePartInRaft} comes later. */
@@ -127,5 +133,6 @@ public final class MemberNetwork implements AutoCloseable {
         replicationThread.close();
         requestThread.close();
         voteThreads.shutdown();
+        termThread.shutdown();
     }
 }

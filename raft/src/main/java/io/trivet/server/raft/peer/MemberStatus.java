@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param shortage why it has no disk space for more data; empty when it has
  * @param loading how much of its data has arrived, while the leader sends it or it waits for space
  * @param behind how far it is behind in time, by node id; a leader adds the others. Unknown figures are missing
+ * @param fault that its disk hangs, or its data is damaged; empty otherwise
+ * @param syncTime the median time of its log's last syncs; zero when that is not known
  */
 public record MemberStatus(
         Role role,
@@ -33,9 +35,11 @@ public record MemberStatus(
         int clusterLevel,
         String shortage,
         Loading loading,
-        Map<String, Duration> behind) {
+        Map<String, Duration> behind,
+        String fault,
+        Duration syncTime) {
 
-    /** Of a member that receives no snapshot, and does not tell how far it is behind. */
+    /** Of a member that receives no snapshot, and tells nothing of its disk or of how far it is behind. */
     public MemberStatus(
             Role role,
             long term,
@@ -59,7 +63,9 @@ public record MemberStatus(
                 clusterLevel,
                 shortage,
                 Loading.NONE,
-                Map.of());
+                Map.of(),
+                "",
+                Duration.ZERO);
     }
 
     /**
@@ -86,7 +92,9 @@ public record MemberStatus(
                         clusterLevel,
                         shortage,
                         loading,
-                        behind);
+                        behind,
+                        fault,
+                        syncTime);
     }
 
     /** The status of a member that did not answer. */

@@ -97,6 +97,8 @@ public final class PeerCodec {
                 out.writeUTF(member.getKey());
                 out.writeLong(member.getValue().toMillis());
             }
+            out.writeUTF(status.fault());
+            out.writeLong(status.syncTime().toNanos());
         });
     }
 
@@ -117,7 +119,9 @@ public final class PeerCodec {
                 readLevel(in),
                 in.available() == 0 ? "" : in.readUTF(),
                 in.available() == 0 ? Loading.NONE : new Loading(in.readLong(), in.readLong()),
-                readBehind(in));
+                readBehind(in),
+                in.available() == 0 ? "" : in.readUTF(),
+                in.available() == 0 ? Duration.ZERO : Duration.ofNanos(in.readLong()));
     }
 
     /** Builds up to 0.4.0 leave it out. */

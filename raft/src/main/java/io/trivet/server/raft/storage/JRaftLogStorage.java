@@ -70,14 +70,17 @@ public final class JRaftLogStorage implements LogStorage {
 
     private long cutAskedAt;
 
-    /** When the write that is under way has begun, by {@link Scheduler#nanoTime}; 0 when there is none. */
-    private volatile long writingSince;
+    private final DiskHealth health;
+    private final Stopwatch writing;
 
     /** How long the log has been writing until then. */
     private volatile long writingNanos;
 
     /** @param commit is notified of the entries that are on disk */
-    public JRaftLogStorage(Scheduler scheduler, Path folder, WriteMetrics metrics, CommitIndexAdvancer commit) {
+    public JRaftLogStorage(
+            Scheduler scheduler, Path folder, WriteMetrics metrics, CommitIndexAdvancer commit, DiskHealth health) {
+        this.health = health;
+        this.writing = health.log();
         this.scheduler = scheduler;
         this.folder = folder;
         this.metrics = metrics;
@@ -156,10 +159,11 @@ public final class JRaftLogStorage implements LogStorage {
         for (LogEntry entry : entries) {
             records.add(record(entry));
         }
-        hasBegun();
+        writing.start();
         try {
             log().append(records);
             metrics.appended(entries.get(0).getId().getIndex(), entries.size(), begun, scheduler.nanoTime());
+            health.synced(writing.nanos());
             newest = new Appended(entries.get(entries.size() - 1));
         } catch (IOException e) {
             LOG.error("cannot write to the raft log: {}", Disk.reason(e));
@@ -171,15 +175,11 @@ public final class JRaftLogStorage implements LogStorage {
         return entries.size();
     }
 
-    private void hasBegun() {
-        writingSince = scheduler.nanoTime() | 1;
-    }
-
     private void hasWritten() {
         syncedIndex = log().lastIndex();
         long before = writingNanos; // this thread alone writes it
-        writingNanos = before + scheduler.nanoTime() - writingSince;
-        writingSince = 0;
+        writingNanos = before + writing.nanos();
+        writing.stop();
         lock.lock();
         try {
             written.signalAll();
@@ -207,7 +207,7 @@ public final class JRaftLogStorage implements LogStorage {
                 if (idle == IDLE_SECONDS) {
                     throw new StoreException("this node's raft log does not take them");
                 }
-                idle = written.await(1, TimeUnit.SECONDS) || writingSince != 0 ? 0 : idle + 1;
+                idle = written.await(1, TimeUnit.SECONDS) || writing.isRunning() ? 0 : idle + 1;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -217,16 +217,9 @@ public final class JRaftLogStorage implements LogStorage {
         }
     }
 
-    /** Whether it is writing entries. */
-    boolean isWriting() {
-        return writingSince != 0;
-    }
-
     /** For how many nanoseconds the log has been writing since the node's start, in sum. */
     long writingNanos() {
-        long ended = writingNanos;
-        long since = writingSince;
-        return ended + (since == 0 ? 0 : scheduler.nanoTime() - since);
+        return writingNanos + writing.nanos();
     }
 
     /**
@@ -236,8 +229,7 @@ public final class JRaftLogStorage implements LogStorage {
      * @param committed the last committed entry
      */
     long holdsUpFor(long committed) {
-        long since = writingSince;
-        return since == 0 || committed <= syncedIndex ? 0 : scheduler.nanoTime() - since;
+        return committed <= syncedIndex ? 0 : writing.nanos();
     }
 
     /**
@@ -328,7 +320,7 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     private boolean cut(Cut cut) {
-        hasBegun();
+        writing.start();
         try {
             cut.make();
             return true;

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
@@ -26,6 +27,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     private final Scheduler scheduler;
     private final @Nullable PeerConnections connections;
     private final WriteMetrics metrics;
+    private final DiskHealth health;
     private final PartialSnapshot partial;
     private final Snapshots snapshots;
     private final TimerThread closer;
@@ -44,6 +46,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
             Scheduler scheduler,
             @Nullable PeerConnections connections,
             WriteMetrics metrics,
+            DiskHealth health,
             PartialSnapshot partial,
             Snapshots snapshots,
             TimerThread closer,
@@ -52,6 +55,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
         this.scheduler = scheduler;
         this.connections = connections;
         this.metrics = metrics;
+        this.health = health;
         this.partial = partial;
         this.snapshots = snapshots;
         this.closer = closer;
@@ -61,13 +65,13 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        log = new JRaftLogStorage(scheduler, Path.of(uri), metrics, commitIndexAdvancer);
+        log = new JRaftLogStorage(scheduler, Path.of(uri), metrics, commitIndexAdvancer, health);
         return log;
     }
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new RaftMeta(uri, options, term, this::isNew);
+        return new RaftMeta(uri, term, health.vote(), this::isNew);
     }
 
     /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
@@ -87,6 +91,11 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     @Override
     public PeerConnections connections() {
         return Objects.requireNonNull(connections);
+    }
+
+    @Override
+    public @Nullable LogEntry entry(long index) {
+        return log().getEntry(index);
     }
 
     /** The node's current term; see {@link RaftMeta}. */

@@ -8,6 +8,7 @@ import io.trivet.server.concurrent.TimerThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of this node's snapshots, which a member can copy for another minute after JRaft has closed it. JRaft closes it as soon as
@@ -18,25 +19,34 @@ final class OfferedSnapshot extends SnapshotReader {
     private static final long MORE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final SnapshotReader reader;
+    private final Offers offers;
     private final TimerThread closer;
     private volatile boolean offered;
 
     /** @param closer may be blocked for as long as it takes to delete files */
-    OfferedSnapshot(SnapshotReader reader, TimerThread closer) {
+    OfferedSnapshot(SnapshotReader reader, Offers offers, TimerThread closer) {
+        this.offers = offers;
         this.reader = reader;
         this.closer = closer;
     }
 
     @Override
-    public String generateURIForCopy() {
+    public @Nullable String generateURIForCopy() {
         offered = true;
-        return reader.generateURIForCopy();
+        String uri = reader.generateURIForCopy();
+        if (uri != null) {
+            offers.add(uri, reader);
+        }
+        return uri;
     }
 
     @Override
     public void close() throws IOException {
         if (offered) {
-            closer.after(MORE_NANOS, () -> Utils.closeQuietly(reader));
+            closer.after(MORE_NANOS, () -> {
+                offers.remove(reader);
+                Utils.closeQuietly(reader);
+            });
         } else {
             reader.close();
         }

@@ -49,11 +49,12 @@ final class OwnSnapshot {
     boolean link(Part part, Path link) {
         Path file = byDigest.get(part.sha256());
         try {
-            if (file != null && part.isContentOf(file)) {
+            if (file != null) {
+                part.verify(file);
                 Files.createLink(link, file);
                 return true;
             }
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | StoreException | UnsupportedOperationException e) {
             LOG.debug("a download does not take {}", file, e);
         }
         return false;

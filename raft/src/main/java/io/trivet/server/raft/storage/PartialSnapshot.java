@@ -6,6 +6,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
@@ -64,6 +65,7 @@ final class PartialSnapshot {
      * @param own has files that need not be sent
      * @throws NoSpaceException when the rest does not fit on the disk
      * @throws RemotingException when the leader does not send the rest
+     * @throws DamagedException when what it sends is damaged
      */
     CheckpointManifest receive(LeaderSnapshot leader, OwnSnapshot own)
             throws IOException, RemotingException, InterruptedException {
@@ -122,20 +124,32 @@ final class PartialSnapshot {
     }
 
     /**
-     * Receives what is missing of a file. What arrives in one go is as the leader has it, since each message has a
-     * checksum. If it arrived in several, its beginning may have been lost in a power failure.
+     * Receives what is missing of a file, and keeps it only if it is right. A wrong one is asked for again from its beginning, at which the
+     * leader verifies its own. If it arrived in several attempts, its beginning may also have been lost in a power failure.
+     *
+     * @throws DamagedException when it is wrong again
      */
     private void receive(Part part, LeaderSnapshot leader) throws IOException, RemotingException, InterruptedException {
-        Path file = file(part);
-        Path begun = unfinished(file);
-        boolean continued = Files.exists(begun);
-        leader.append(part.name(), begun, this::arrived);
-        if (continued && !part.isContentOf(begun)) {
-            loading = loading.plus(-Files.size(begun));
-            Files.delete(begun);
-            leader.append(part.name(), begun, this::arrived);
+        Path begun = unfinished(file(part));
+        try {
+            receiveVerified(part, leader, begun);
+        } catch (DamagedException e) {
+            LOG.debug("{} is asked for again", part.name(), e);
+            receiveVerified(part, leader, begun);
         }
-        Disk.rename(begun, file);
+        Disk.rename(begun, file(part));
+    }
+
+    private void receiveVerified(Part part, LeaderSnapshot leader, Path file)
+            throws IOException, RemotingException, InterruptedException {
+        leader.append(part.name(), file, this::arrived);
+        try {
+            part.verify(file);
+        } catch (DamagedException e) {
+            loading = loading.plus(-Files.size(file));
+            Files.delete(file);
+            throw e;
+        }
     }
 
     private void arrived(long bytes) throws NoSpaceException {

@@ -24,6 +24,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
     private final Path folder;
     private final Store store;
     private final WriteMetrics metrics;
+    private final DiskHealth health;
     private final Snapshots snapshots;
     private final StorageSpace space;
     private final DownloadGate gate;
@@ -36,6 +37,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
             Path folder,
             Store store,
             WriteMetrics metrics,
+            DiskHealth health,
             Snapshots snapshots,
             NodeConfig.Limits limits,
             @Nullable PeerConnections connections) {
@@ -43,13 +45,14 @@ public final class RaftStorage implements LogState, AutoCloseable {
         this.folder = folder;
         this.store = store;
         this.metrics = metrics;
+        this.health = health;
         this.snapshots = snapshots;
         Path snapshotFolder = folder.resolve("snapshot");
         this.space = new StorageSpace(scheduler, limits, store, snapshotFolder, new LogDisk.OfFolder(folder));
         this.gate = new DownloadGate(space::downloadShortage, store);
         this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(snapshotFolder), gate);
         this.parts = new JRaftParts(
-                scheduler, connections, metrics, partial, snapshots, space.reclaimer(), store, snapshotFolder);
+                scheduler, connections, metrics, health, partial, snapshots, space.reclaimer(), store, snapshotFolder);
     }
 
     /**
@@ -66,12 +69,14 @@ public final class RaftStorage implements LogState, AutoCloseable {
             String version,
             @Nullable PeerConnections connections,
             Metrics metrics) {
+        DiskHealth health = new DiskHealth(scheduler);
         return new RaftStorage(
                 scheduler,
                 folder,
                 store,
                 new WriteMetrics(metrics),
-                new Snapshots(scheduler, store, version, metrics),
+                health,
+                new Snapshots(scheduler, store, version, health, metrics),
                 limits,
                 connections);
     }
@@ -108,9 +113,13 @@ public final class RaftStorage implements LogState, AutoCloseable {
         parts.log().awaitSynced(index, term);
     }
 
-    /** See {@link JRaftLogStorage#isWriting}. */
-    public boolean isWriting() {
-        return parts.log().isWriting();
+    public DiskHealth health() {
+        return health;
+    }
+
+    /** Whether JRaft would wait for the disk with a message of this term: it stores a new term first, and holds its lock meanwhile. */
+    public boolean waitsForVote(long messageTerm) {
+        return messageTerm > term() || health.vote().isRunning();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
 final class SnapshotDownload extends SnapshotCopier {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
 
-    /** An attempt that finds no space takes this long. The leader begins the next one with its next heartbeat. */
-    private static final Duration SHORTEST_WITHOUT_SPACE = Duration.ofSeconds(1);
+    /** An attempt that finds no space, or damage, takes this long. The leader begins the next one with its next heartbeat. */
+    private static final Duration SHORTEST_IN_VAIN = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
     private final LeaderSnapshot leader;
@@ -53,7 +54,7 @@ final class SnapshotDownload extends SnapshotCopier {
     @Override
     public void start() {
         CompletableFuture<Void> mayRetry = new CompletableFuture<>();
-        scheduler.at(scheduler.nanoTime() + SHORTEST_WITHOUT_SPACE.toNanos(), () -> mayRetry.complete(null));
+        scheduler.at(scheduler.nanoTime() + SHORTEST_IN_VAIN.toNanos(), () -> mayRetry.complete(null));
         Threads.named("trivet-snapshot-copy").newThread(() -> run(mayRetry)).start();
     }
 
@@ -92,6 +93,10 @@ final class SnapshotDownload extends SnapshotCopier {
             receive();
         } catch (RemotingException | InterruptedException e) {
             setError(RaftError.ECANCELED, "the copy was interrupted: %s", e.getMessage());
+        } catch (DamagedException e) { // a leader of 0.5.0 or older sends it all the same
+            LOG.error("the leader sends a damaged snapshot, so have another member lead: {}", e.getMessage());
+            setError(RaftError.ECANCELED, "the snapshot is damaged: %s", e.getMessage());
+            mayRetry.join();
         } catch (NoSpaceException e) {
             setError(RaftError.EBUSY, "%s", e.getMessage());
             mayRetry.join();

@@ -1,11 +1,14 @@
 package io.trivet.server.raft.storage;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import java.io.IOException;
@@ -25,6 +28,7 @@ final class SnapshotFolders extends LocalSnapshotStorage {
     private final PartialSnapshot partial;
     private final Snapshots snapshots;
     private final TimerThread closer;
+    private final RaftOptions raftOptions;
 
     /**
      * @param partial what has arrived of a leader's snapshot
@@ -41,6 +45,7 @@ final class SnapshotFolders extends LocalSnapshotStorage {
         this.partial = partial;
         this.snapshots = snapshots;
         this.closer = closer;
+        this.raftOptions = options.getRaftOptions();
     }
 
     /** JRaft calls this before it saves a snapshot, and saves none while it receives one. */
@@ -55,9 +60,22 @@ final class SnapshotFolders extends LocalSnapshotStorage {
     }
 
     @Override
+    public @Nullable SnapshotWriter create(boolean fromEmpty) {
+        SnapshotWriter plain = super.create(fromEmpty); // it has made the directory, and holds nothing open
+        return plain == null
+                ? null
+                : new LocalSnapshotWriter(plain.getPath(), this, raftOptions) {
+                    @Override
+                    public boolean saveMeta(SnapshotMeta meta) {
+                        return super.saveMeta(SnapshotChecksum.addTo(meta));
+                    }
+                };
+    }
+
+    @Override
     public @Nullable SnapshotReader open() {
         SnapshotReader reader = super.open();
-        return reader == null ? null : new OfferedSnapshot(reader, closer);
+        return reader == null ? null : new OfferedSnapshot(reader, snapshots.offers(), closer);
     }
 
     /** The last snapshot. It stays during a download, because JRaft saves none meanwhile. */

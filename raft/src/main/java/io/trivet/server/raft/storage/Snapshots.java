@@ -9,10 +9,10 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -47,6 +47,8 @@ public final class Snapshots {
     private final String version;
     private final ExecutorService background;
     private final KnownDigests digests = new KnownDigests();
+    private final DiskHealth health;
+    private final Offers offers;
     private final SnapshotMetrics metrics;
 
     private volatile long lastIndex;
@@ -55,7 +57,9 @@ public final class Snapshots {
     private volatile boolean stopping;
 
     /** @param version the version of this software */
-    public Snapshots(Scheduler scheduler, Store store, String version, Metrics metrics) {
+    public Snapshots(Scheduler scheduler, Store store, String version, DiskHealth health, Metrics metrics) {
+        this.health = health;
+        this.offers = new Offers(health);
         this.scheduler = scheduler;
         this.store = store;
         this.version = version;
@@ -70,7 +74,7 @@ public final class Snapshots {
      */
     public static long newestIn(Path folder) throws IOException {
         long newest = 0;
-        for (Path path : Files.isDirectory(folder) ? Disk.list(folder) : List.<Path>of()) {
+        for (Path path : Disk.exists(folder) ? Disk.list(folder) : List.<Path>of()) {
             Matcher name = NAME.matcher(path.getFileName().toString());
             newest = name.matches() ? Math.max(newest, Long.parseLong(name.group(1))) : newest;
         }
@@ -85,6 +89,10 @@ public final class Snapshots {
     /** The revision of the last snapshot that this node saved or loaded, 0 before the first. */
     long lastRevision() {
         return lastRevision;
+    }
+
+    public Offers offers() {
+        return offers;
     }
 
     /** Called once JRaft has started: every snapshot loaded after that was received from the leader. */
@@ -113,11 +121,15 @@ public final class Snapshots {
     public void save(SnapshotWriter writer, Closure done) {
         Path folder = Path.of(writer.getPath(), FOLDER);
         long begun = scheduler.nanoTime();
+        long applied = store.appliedIndex();
+        health.apply().start();
         try {
             store.checkpoint(folder);
-            background.execute(() -> finish(writer, folder, begun, done));
+            background.execute(() -> finish(writer, folder, applied, begun, done));
         } catch (RuntimeException | Error e) { // JRaft waits for the closure, whatever happens
             done.run(failed(e));
+        } finally {
+            health.apply().stop();
         }
     }
 
@@ -130,13 +142,14 @@ public final class Snapshots {
         background.shutdownNow().forEach(Runnable::run); // JRaft waits for each of them to end, with or without success
     }
 
-    private void finish(SnapshotWriter writer, Path folder, long begun, Closure done) {
+    private void finish(SnapshotWriter writer, Path folder, long applied, long begun, Closure done) {
         if (stopping) {
             done.run(failed(new IOException("the node is stopping")));
             return;
         }
         try {
             CheckpointManifest manifest = CheckpointManifest.write(folder, version, Instant.now(), digests);
+            manifest.requireIndex(applied);
             addFiles(writer, folder);
             lastRevision = manifest.revision();
             lastIndex = manifest.index();
@@ -164,6 +177,9 @@ public final class Snapshots {
         } else {
             LOG.error("could not save a snapshot: {}", cause.getMessage(), unforeseen(cause));
             metrics.failed();
+            if (cause instanceof DamagedException damage) {
+                health.damaged(damage);
+            }
         }
         return new Status(LOGGED, "could not save a snapshot: %s", cause.getMessage());
     }
@@ -183,7 +199,7 @@ public final class Snapshots {
         Path folder = Path.of(reader.getPath(), FOLDER);
         long begun = scheduler.nanoTime();
         try {
-            CheckpointManifest manifest = verified(folder);
+            CheckpointManifest manifest = verified(reader, folder);
             long index = manifest.index();
             if (store.appliedIndex() < index) {
                 store.replaceWith(folder);
@@ -196,24 +212,23 @@ public final class Snapshots {
                 release(reader);
             }
             return true;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("cannot load the snapshot in {}: {}", folder, e.getMessage(), unforeseen(e));
             return false;
         }
     }
 
     /** The manifest of a snapshot. The files are verified only if the snapshot is needed. */
-    private CheckpointManifest verified(Path folder) throws IOException {
+    private CheckpointManifest verified(SnapshotReader reader, Path folder) {
         try {
+            SnapshotChecksum.verify(reader);
             CheckpointManifest manifest = CheckpointManifest.read(folder);
             if (store.appliedIndex() < manifest.index()) {
                 CheckpointManifest.verify(folder);
             }
             return manifest;
         } catch (StoreException e) {
-            String origin =
-                    started ? "the leader has sent it from its own disk" : "this node saved or received it before";
-            throw new StoreException("it is damaged, and " + origin + ": " + e.getMessage(), e);
+            throw new StoreException("it is damaged on this node's disk: " + e.getMessage(), e);
         }
     }
 

@@ -10,10 +10,13 @@ import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.TokenVersion;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the node does that an operator asks: it surveys the members, and has the source decide. Used by one thread, which it blocks. */
@@ -21,10 +24,19 @@ final class Coordinator {
     private final Scheduler scheduler;
     private final DataFolder folder;
     private final Members members;
+    private final Supplier<Membership> known;
     private final TakeoverCalls calls;
     private final Succession succession;
 
-    Coordinator(Scheduler scheduler, DataFolder folder, Members members, TakeoverCalls calls, Succession succession) {
+    /** @param known the members as this node's log has them */
+    Coordinator(
+            Scheduler scheduler,
+            DataFolder folder,
+            Members members,
+            Supplier<Membership> known,
+            TakeoverCalls calls,
+            Succession succession) {
+        this.known = known;
         this.scheduler = scheduler;
         this.folder = folder;
         this.members = members;
@@ -32,25 +44,30 @@ final class Coordinator {
         this.succession = succession;
     }
 
-    /** @param lost as in {@link TakeoverPlan#make} */
-    Formation plan(@Nullable Set<String> lost) throws InterruptedException {
-        Survey.Result survey = Survey.run(scheduler, calls, members);
+    /**
+     * @param lost as in {@link TakeoverPlan#make}
+     * @param token as in {@link OwnLog#report}
+     */
+    Formation plan(@Nullable Set<String> lost, @Nullable TokenVersion token) {
+        Witnesses witnesses = new Witnesses(members.formation(), members.instance(), known.get());
+        Survey.Result survey = Survey.run(scheduler, calls, witnesses, token);
         follow(survey.successor());
         if (folder.identity().state() != State.MEMBER) {
             throw overtaken();
         }
-        return TakeoverPlan.make(survey, members.formation(), folder.identity().nodeId(), lost, Instant.now());
+        return TakeoverPlan.make(
+                survey, members.formation(), folder.identity().nodeId(), lost, token != null, Instant.now());
     }
 
     /** Returns the formation that has left out these members, also if another command has made it. */
-    Formation takeOver(Set<String> lost) throws InterruptedException {
+    Formation takeOver(Set<String> lost, @Nullable TokenVersion token) {
         Formation done = takenOverFrom(lost);
         if (done != null) {
             return done;
         }
         FailureException refusal = null;
         try {
-            follow(decide(plan(lost)));
+            follow(decide(plan(lost, token)));
         } catch (FailureException e) {
             refusal = e;
         }
@@ -62,7 +79,7 @@ final class Coordinator {
     }
 
     /** This node's latest formation, if it has left out these members, and none of them was added again. */
-    private @Nullable Formation takenOverFrom(Set<String> lost) throws InterruptedException {
+    private @Nullable Formation takenOverFrom(Set<String> lost) {
         NodeIdentity self = folder.identity();
         Formation latest = Objects.requireNonNull(self.formation());
         Takeover takeover = latest.takeover();
@@ -81,10 +98,10 @@ final class Coordinator {
     }
 
     /** An old command must not pass for a second takeover, when the new cluster has lost its majority too. */
-    private void requireMajority(Takeover done) throws InterruptedException {
+    private void requireMajority(Takeover done) {
         Takeover next;
         try {
-            next = Objects.requireNonNull(plan(null).takeover());
+            next = Objects.requireNonNull(plan(null, null).takeover());
         } catch (FailureException e) {
             if (TakeoverRefusal.MAJORITY_ANSWERS.is(e)) {
                 return;
@@ -105,7 +122,7 @@ final class Coordinator {
         try {
             return calls.decide(Survey.address(source), folder.identity().admitted(planned))
                     .join()
-                    .successorOf(members);
+                    .successorOf(members.formation(), members.instance());
         } catch (CompletionException e) {
             throw FailureException.unknown("it is not known whether " + source.id() + " has decided the takeover: "
                     + Threads.unwrap(e).getMessage());

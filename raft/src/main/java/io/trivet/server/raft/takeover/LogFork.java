@@ -19,6 +19,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.Write;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -107,8 +108,8 @@ public final class LogFork {
         Command command =
                 new Command.TakeOver(takeover.bump(), new Membership(0, formation.members(), takeover.removed()));
         LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
-        entry.setData(ByteBuffer.wrap(
-                ProposalCodec.encode(new Proposal(takeover.time().toEpochMilli(), command))));
+        entry.setData(ByteBuffer.wrap(ProposalCodec.encode(
+                new Proposal(takeover.time().toEpochMilli(), takeover.clusterMillis(), List.of(new Write(command))))));
         return entry;
     }
 

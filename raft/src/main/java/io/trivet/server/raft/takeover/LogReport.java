@@ -25,6 +25,9 @@ import java.util.List;
  * @param hasLeader whether it leads, or hears a leader
  * @param needsTokens whether it asks clients for tokens
  * @param shortage why it has no space for more data; empty when it has
+ * @param clusterMillis the cluster's time, as it has counted it; 0 from a node of 0.5.0
+ * @param token what it knows of the operator's token
+ * @param obstacle why it could not restart now, as a takeover requires; empty when it could
  */
 record LogReport(
         String id,
@@ -40,7 +43,21 @@ record LogReport(
         Duration age,
         boolean hasLeader,
         boolean needsTokens,
-        String shortage) {
+        String shortage,
+        long clusterMillis,
+        TokenState token,
+        String obstacle) {
+
+    /** What a member knows of a token. */
+    enum TokenState {
+        /** Nothing against it. */
+        VALID,
+        /** It was revoked or changed, or has expired. */
+        ENDED,
+        /** A node of 0.5.0 does not tell. */
+        UNKNOWN
+    }
+
     private static final int VERSION = 1;
 
     /** The last entry of the log. */
@@ -75,6 +92,9 @@ record LogReport(
                 .bool(hasLeader)
                 .bool(needsTokens)
                 .text(shortage)
+                .counter(clusterMillis)
+                .bool(token == TokenState.ENDED)
+                .text(obstacle)
                 .toBytes();
     }
 
@@ -99,7 +119,10 @@ record LogReport(
                 Duration.ofMillis(in.counter()),
                 in.bool(),
                 in.bool(),
-                in.text());
+                in.text(),
+                in.hasMore() ? in.counter() : 0,
+                !in.hasMore() ? TokenState.UNKNOWN : in.bool() ? TokenState.ENDED : TokenState.VALID,
+                in.hasMore() ? in.text() : "");
     }
 
     private static LogId entry(ByteReader in) {

@@ -4,8 +4,6 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeLog;
 import com.alipay.sofa.jraft.core.Voters;
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -16,16 +14,16 @@ import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
-import io.trivet.statemachine.command.Proposal;
-import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.TokenVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,16 +35,24 @@ public final class OwnLog {
     private final RaftStorage storage;
     private final LeaderConnection connection;
     private final Supplier<@Nullable Duration> staleness;
+    private final LongSupplier clusterMillis;
     private final LogManager log;
+    private Membership members = Membership.NONE;
+    private @Nullable LogId membersAt;
 
-    /** @param staleness the age of the last confirmed read; null before the first */
+    /**
+     * @param staleness the age of the last confirmed read; null before the first
+     * @param clusterMillis the cluster's time, as this node counts it
+     */
     public OwnLog(
             NodeConfig config,
             RaftContext context,
             Store store,
             RaftStorage storage,
             LeaderConnection connection,
-            Supplier<@Nullable Duration> staleness) {
+            Supplier<@Nullable Duration> staleness,
+            LongSupplier clusterMillis) {
+        this.clusterMillis = clusterMillis;
         this.config = config;
         this.context = context;
         this.store = store;
@@ -74,37 +80,66 @@ public final class OwnLog {
     }
 
     /**
-     * Reads the entries that the store has not applied. They may be many: a node that has crashed applies nothing until it has a leader
-     * again. Blocks meanwhile.
+     * The members as the log has them, with this node. Without a leader that may be more than the store knows. Blocks while it reads
+     * the entries between the two, once for each end of the log.
      */
-    LogReport report() throws IOException {
-        long applied = store.appliedIndex();
-        Membership membership = store.membership();
-        long wallMillis = store.wallMillis();
+    synchronized Membership members() {
+        if (hasLeader()) {
+            return withSelf(context.members().current());
+        }
+        LogId last = log.getLastLogId(false);
+        if (!last.equals(membersAt)) {
+            LogTail tail = LogTail.read(log, last.getIndex(), store);
+            members = tail == null ? withSelf(context.members().current()) : members(tail, last);
+            membersAt = tail == null ? null : last.copy();
+        }
+        return members;
+    }
+
+    private Membership members(LogTail tail, LogId last) {
+        boolean isOfFormation = tail.membership().index() > 0
+                && last.getTerm() >= context.members().formation().firstTerm();
+        return withSelf(isOfFormation ? tail.membership() : context.members().current());
+    }
+
+    /** A new member first receives a snapshot, which may be older than the entry that has added it. */
+    private Membership withSelf(Membership known) {
+        String instance = context.members().instance();
+        Member listed = known.member(context.self());
+        if (known.removed().contains(instance)
+                || (listed != null
+                        && (listed.instance().isEmpty() || listed.instance().equals(instance)))) {
+            return known;
+        }
+        List<Member> all = new ArrayList<>(known.members());
+        List<String> removed = new ArrayList<>(known.removed());
+        if (listed != null) {
+            all.remove(listed);
+            removed.add(listed.instance());
+        }
+        NodeConfig.Member self = config.self();
+        all.add(new Member(
+                self.id(), instance, self.raft().toString(), self.http().toString()));
+        return new Membership(known.index(), all, removed);
+    }
+
+    /**
+     * Reads the entries that the store has not applied. Blocks meanwhile.
+     *
+     * @param token with which an operator asks for the takeover; null for a root token, and where none is needed
+     * @param obstacle as in {@link LogReport}
+     */
+    LogReport report(@Nullable TokenVersion token, String obstacle) throws IOException {
         long committed = Math.max(
-                applied,
+                store.appliedIndex(),
                 Math.max(context.raftState().appliedIndex(), context.raftState().committedIndex()));
         LogId last = log.getLastLogId(true);
-        if (Snapshots.newestIn(storage.folder().resolve("snapshot")) > last.getIndex()) {
-            throw changing();
+        LogTail tail = LogTail.read(log, last.getIndex(), store);
+        if (tail == null || Snapshots.newestIn(storage.folder().resolve("snapshot")) > last.getIndex()) {
+            throw FailureException.unavailable(Cause.STARTING, "the log of " + context.self() + " is changing");
         }
-        TreeMap<Long, LogId> tail = new TreeMap<>();
-        for (long index = Math.max(applied + 1, log.getFirstLogIndex()); index <= last.getIndex(); index++) {
-            LogEntry entry = log.getEntry(index);
-            if (entry == null) { // a leader or a snapshot has removed it meanwhile
-                throw changing();
-            }
-            if (index > committed) {
-                tail.put(entry.getId().getTerm(), entry.getId());
-            }
-            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
-                Proposal proposal = ProposalCodec.decode(entry.getData());
-                wallMillis = proposal.wallMillis();
-                membership = after(membership, proposal.writes().get(0).command(), index);
-            }
-        }
-        boolean isOfFormation = membership.index() > 0
-                && last.getTerm() >= context.members().formation().firstTerm();
+        long now = Math.max(tail.clusterMillis(), clusterMillis.getAsLong());
+        boolean hasEnded = token != null && tail.hasEnded(token, store.accounts(), now);
         ConfigurationEntry voters = Voters.of(context.jraft());
         return new LogReport(
                 context.self(),
@@ -112,31 +147,20 @@ public final class OwnLog {
                 context.jraft().getNodeId().getPeerId().toString(),
                 names(voters.getConf()),
                 names(voters.getOldConf()),
-                isOfFormation ? membership : context.members().current(),
+                members(tail, last),
                 storage.term(),
                 new LogId(committed, log.getTerm(committed)),
-                new ArrayList<>(tail.values()),
+                tail.lastOfTerms().stream()
+                        .filter(entry -> entry.getIndex() > committed)
+                        .toList(),
                 store.revision(),
-                age(wallMillis),
+                age(tail.wallMillis()),
                 hasLeader(),
-                config.auth().isOn() || store.accounts().isOn(),
-                storage.shortage());
-    }
-
-    private FailureException changing() {
-        return FailureException.unavailable(Cause.STARTING, "the log of " + context.self() + " is changing");
-    }
-
-    /** The members once the store has applied the command at an index. */
-    private static Membership after(Membership before, Command command, long index) {
-        Membership next = null;
-        if (command instanceof Command.TakeOver takeOver) {
-            next = takeOver.membership();
-        } else if (command instanceof Command.ChangeMembers change
-                && change.membership().index() == before.index()) {
-            next = change.membership();
-        }
-        return next == null ? before : new Membership(index, next.members(), next.removed());
+                config.auth().isOn() || store.accounts().isOn() || tail.enablesTokens(),
+                storage.shortage(),
+                now,
+                hasEnded ? TokenState.ENDED : TokenState.VALID,
+                obstacle);
     }
 
     private static List<String> names(Configuration voters) {

@@ -2,12 +2,12 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity that of its data folder
  * @param hasLeader whether it leads, or hears a leader
+ * @param removed the instances that its cluster has removed; empty while it starts, and from a node of 0.5.0
  */
-record Presence(NodeIdentity identity, boolean hasLeader) {
+record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
     private static final int VERSION = 1;
 
     /** Whether the node is part of a formation. */
@@ -25,10 +26,10 @@ record Presence(NodeIdentity identity, boolean hasLeader) {
         return own != null && own.id().equals(formation.id());
     }
 
-    /** The node's formation, if it has taken over from that of the node that asks. */
-    @Nullable Formation successorOf(Members asking) {
+    /** The node's formation, if it claims to have taken over from that of the node that asks; see {@link Witnesses}. */
+    @Nullable Formation successorOf(Formation asking, String instance) {
         Formation own = identity.formation();
-        return own != null && own.succeeds(asking.formation(), asking.instance()) ? own : null;
+        return own != null && own.succeeds(asking, instance) ? own : null;
     }
 
     byte[] encode() {
@@ -36,6 +37,7 @@ record Presence(NodeIdentity identity, boolean hasLeader) {
                 .unsignedByte(VERSION)
                 .bytes(encode(identity))
                 .bool(hasLeader)
+                .list(removed, (instance, to) -> to.text(instance))
                 .toBytes();
     }
 
@@ -50,6 +52,9 @@ record Presence(NodeIdentity identity, boolean hasLeader) {
     static Presence decode(byte[] bytes) throws IOException {
         ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a node's presence");
         in.version(VERSION);
-        return new Presence(NodeIdentity.decode(in.bytes()), in.bool());
+        return new Presence(
+                NodeIdentity.decode(in.bytes()),
+                in.bool(),
+                in.hasMore() ? in.list(Integer.BYTES, ByteReader::text) : List.of());
     }
 }

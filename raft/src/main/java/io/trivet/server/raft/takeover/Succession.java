@@ -37,9 +37,9 @@ final class Succession {
         this.fatal = fatal;
     }
 
-    /** Runs a task as soon as a successor is noted. */
-    void whenNoted(Runnable task) {
-        noted.thenRun(task);
+    /** Completes as soon as a successor is noted. */
+    CompletableFuture<Void> noted() {
+        return noted;
     }
 
     /** Runs a task when nothing is left to do but to restart, or to end. */
@@ -76,7 +76,10 @@ final class Succession {
         boolean goesOn = successor.hasFounder(self.instance())
                 && predecessors.get(predecessors.size() - 1).equals(own.id());
         try {
-            folder.update(self.admitted(successor).with(goesOn ? State.TAKING_OVER : State.LEFT_OUT, self.origin()));
+            if (!folder.leave(
+                    self.admitted(successor).with(goesOn ? State.TAKING_OVER : State.LEFT_OUT, self.origin()))) {
+                return false;
+            }
         } catch (IOException e) { // the node would go on in the old cluster
             fatal.halt("the takeover cannot be noted in " + folder.root() + ": " + Disk.reason(e), null);
             throw e;

@@ -2,13 +2,16 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds out that other members have taken over. They send nothing to a member that they have left out, and one of their own may have
@@ -16,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * blocks.
  */
 final class SuccessorMonitor {
+
     static final Duration INTERVAL = Duration.ofMillis(500);
 
     private final Scheduler scheduler;
@@ -40,40 +44,67 @@ final class SuccessorMonitor {
         this.succession = succession;
     }
 
-    /** Runs at the {@link #INTERVAL}. */
-    void check(boolean hasLeader) {
-        ask(others().stream()
-                .filter(other ->
-                        !hasLeader || !transport.troubles(List.of(other)).isEmpty())
-                .toList());
+    /**
+     * Runs at the {@link #INTERVAL}.
+     *
+     * @param known the members as this node's log has them
+     */
+    void check(Membership known, boolean hasLeader) {
+        List<Member> doubtful = others(known).stream()
+                .filter(other -> !hasLeader
+                        || !transport.troubles(List.of(Survey.address(other))).isEmpty())
+                .toList();
+        ask(doubtful, known, INTERVAL); // this node may serve meanwhile, so it does not wait for long
     }
 
     /** Completes when a successor is noted, a member says that this formation has a leader, or all have had their time to answer. */
-    CompletableFuture<?> askAll() {
-        return ask(others());
+    CompletableFuture<?> askAll(Membership known) {
+        return CompletableFuture.anyOf(succession.noted(), ask(others(known), known, TakeoverCalls.PATIENCE));
     }
 
-    private List<Address> others() {
-        return members.current().members().stream()
+    private List<Member> others(Membership known) {
+        return known.members().stream()
                 .filter(member -> !member.id().equals(self))
-                .map(Survey::address)
                 .toList();
     }
 
-    private CompletableFuture<?> ask(List<Address> others) {
+    /** @param patience how long the other members have to object to a takeover that leaves this node out */
+    private CompletableFuture<?> ask(List<Member> asked, Membership known, Duration patience) {
+        Witnesses witnesses = new Witnesses(members.formation(), members.instance(), known);
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
-        CompletableFuture<Void> known = new CompletableFuture<>();
-        CompletableFuture<?>[] answers = others.stream()
-                .map(other -> calls.presence(other, deadline).thenCompose(presence -> {
-                    Formation successor = presence == null ? null : presence.successorOf(members);
-                    if (successor != null) {
-                        return succession.follow(successor).thenRun(() -> known.complete(null));
-                    } else if (presence != null && presence.isOf(members.formation()) && presence.hasLeader()) {
-                        known.complete(null);
+        CompletableFuture<Void> hasLeader = new CompletableFuture<>();
+        CompletableFuture<?>[] answers = asked.stream()
+                .map(member -> calls.presence(Survey.address(member), deadline).thenCompose(presence -> {
+                    if (presence == null) {
+                        return CompletableFuture.completedFuture(null);
+                    } else if (presence.isOf(members.formation()) && presence.hasLeader()) {
+                        hasLeader.complete(null);
                     }
-                    return CompletableFuture.completedFuture(null);
+                    return consider(witnesses, member, presence, patience);
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.anyOf(known, CompletableFuture.allOf(answers));
+        return CompletableFuture.anyOf(hasLeader, CompletableFuture.allOf(answers));
+    }
+
+    private CompletableFuture<Void> consider(Witnesses witnesses, Member member, Presence presence, Duration patience) {
+        Map<Member, Presence> answers = new ConcurrentHashMap<>(Map.of(member, presence));
+        Formation claimed = witnesses.successor(answers);
+        if (claimed == null) {
+            return CompletableFuture.completedFuture(null);
+        } else if (claimed.hasFounder(members.instance())) {
+            return succession.follow(claimed);
+        }
+        Deadline deadline = Deadline.after(patience, scheduler);
+        CompletableFuture<?>[] asked = others(witnesses.known()).stream()
+                .map(other -> calls.presence(Survey.address(other), deadline).thenAccept(answer -> {
+                    if (answer != null) {
+                        answers.put(other, answer);
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(asked).thenCompose(all -> {
+            Formation confirmed = witnesses.successor(answers);
+            return confirmed == null ? CompletableFuture.completedFuture(null) : succession.follow(confirmed);
+        });
     }
 }

@@ -4,18 +4,19 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Formation;
-import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.Member;
-import java.time.Duration;
+import io.trivet.statemachine.command.TokenVersion;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,93 +24,99 @@ import org.jspecify.annotations.Nullable;
  * it blocks.
  */
 final class Survey {
-    private static final Duration PAUSE = Duration.ofMillis(200);
-
     /**
      * @param reports of the members of the formation that answer
      * @param starting the ids of members that run, and cannot report yet
      * @param tooOld the ids of members that answer, and whose build knows no takeover
+     * @param unwilling the ids of members that run, and cannot be asked
+     * @param troubles why members have given no presence, by their ids
      * @param successor a formation that has taken over already; the rest is incomplete then
      */
     record Result(
             List<LogReport> reports,
             List<String> starting,
             List<String> tooOld,
+            List<String> unwilling,
+            Map<String, String> troubles,
             @Nullable Formation successor) {}
 
     private final Scheduler scheduler;
     private final TakeoverCalls calls;
-    private final Members own;
+    private final Formation own;
+    private final @Nullable TokenVersion token;
     private final Set<String> asked = new HashSet<>();
     private final List<LogReport> reports = new ArrayList<>();
     private final List<String> starting = new ArrayList<>();
     private final List<String> tooOld = new ArrayList<>();
-    private @Nullable Formation successor;
+    private final List<String> unwilling = new ArrayList<>();
+    private final Map<String, String> troubles = new HashMap<>();
 
-    private Survey(Scheduler scheduler, TakeoverCalls calls, Members own) {
+    private Survey(Scheduler scheduler, TakeoverCalls calls, Formation own, @Nullable TokenVersion token) {
         this.scheduler = scheduler;
         this.calls = calls;
         this.own = own;
+        this.token = token;
     }
 
-    /** @param own the members as this node knows them */
-    static Result run(Scheduler scheduler, TakeoverCalls calls, Members own) throws InterruptedException {
-        Survey survey = new Survey(scheduler, calls, own);
-        List<Member> next = survey.notAsked(own.current().members());
-        while (!next.isEmpty() && survey.successor == null) {
-            survey.collectReports(survey.findPresent(next));
+    /**
+     * @param witnesses has the members as this node knows them
+     * @param token as in {@link OwnLog#report}
+     */
+    static Result run(Scheduler scheduler, TakeoverCalls calls, Witnesses witnesses, @Nullable TokenVersion token) {
+        Survey survey = new Survey(scheduler, calls, witnesses.own(), token);
+        Map<Member, Presence> all = new LinkedHashMap<>();
+        List<Member> next = survey.notAsked(witnesses.known().members());
+        Formation successor = null;
+        while (!next.isEmpty() && successor == null) {
+            Map<Member, Presence> present = survey.findPresent(next);
+            all.putAll(present);
+            successor = witnesses.successor(all);
+            survey.collectReports(present);
             next = survey.reports.isEmpty()
                     ? List.of()
                     : survey.notAsked(TakeoverPlan.membership(survey.reports).members());
         }
-        return new Result(survey.reports, survey.starting, survey.tooOld, survey.successor);
+        return new Result(survey.reports, survey.starting, survey.tooOld, survey.unwilling, survey.troubles, successor);
     }
 
     private List<Member> notAsked(List<Member> members) {
         return members.stream().filter(member -> asked.add(member.raft())).toList();
     }
 
-    /** Asks again and again for a while, because a member that restarts refuses connections for a moment. */
-    private Map<Member, Presence> findPresent(List<Member> members) throws InterruptedException {
+    /** Each member has a thread, so that one that is silent takes no time from the others. */
+    private Map<Member, Presence> findPresent(List<Member> members) {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
-        Map<Member, Presence> present = new LinkedHashMap<>();
-        Map<Member, CompletableFuture<Boolean>> answersAsMember = new LinkedHashMap<>();
-        members.forEach(member -> answersAsMember.put(member, calls.isMember(address(member), deadline)));
-        List<Member> silent = new ArrayList<>(members);
-        while (true) {
-            askOnce(silent, deadline, present);
-            silent.removeAll(present.keySet());
-            if (silent.isEmpty() || successor != null || deadline.remainingMillis() < PAUSE.toMillis()) {
-                break;
-            }
-            Thread.sleep(PAUSE.toMillis());
+        ExecutorService threads = scheduler.pool("trivet-roll-call", members.size());
+        try {
+            Map<Member, CompletableFuture<RollCall>> answers = new LinkedHashMap<>();
+            members.forEach(member ->
+                    answers.put(member, Tasks.on(threads, () -> RollCall.of(address(member), calls, deadline))));
+            Map<Member, Presence> present = new LinkedHashMap<>();
+            answers.forEach((member, answer) -> note(member, answer.join(), present));
+            return present;
+        } finally {
+            threads.shutdown();
         }
-        answersAsMember.forEach((member, answers) -> {
-            if (!present.containsKey(member) && answers.join()) {
-                tooOld.add(member.id());
-            }
-        });
-        return present;
     }
 
-    private void askOnce(Collection<Member> members, Deadline deadline, Map<Member, Presence> present) {
-        Map<Member, CompletableFuture<@Nullable Presence>> answers = new LinkedHashMap<>();
-        members.forEach(member -> answers.put(member, calls.presence(address(member), deadline)));
-        answers.forEach((member, answer) -> {
-            Presence presence = answer.join();
-            if (presence != null) {
-                present.put(member, presence);
-                successor = successor == null ? presence.successorOf(own) : successor;
-            }
-        });
+    private void note(Member member, RollCall call, Map<Member, Presence> present) {
+        switch (call.result()) {
+            case PRESENT -> present.put(member, Objects.requireNonNull(call.presence()));
+            case TOO_OLD -> tooOld.add(member.id());
+            case UNWILLING -> unwilling.add(member.id());
+            case ABSENT -> {}
+        }
+        if (call.presence() == null) {
+            troubles.put(member.id(), call.trouble());
+        }
     }
 
     private void collectReports(Map<Member, Presence> present) {
         Map<Member, CompletableFuture<LogReport>> answers = new LinkedHashMap<>();
         present.forEach((member, presence) -> {
-            if (presence.isOf(own.formation())) {
-                answers.put(member, calls.report(address(member)));
-            } else if (own.formation().hasFounder(presence.identity().instance())) {
+            if (presence.isOf(own)) {
+                answers.put(member, calls.report(address(member), token));
+            } else if (own.hasFounder(presence.identity().instance())) {
                 starting.add(member.id()); // it has not heard of this formation yet
             }
         });

@@ -8,7 +8,11 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.TokenVersion;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -43,8 +47,21 @@ final class TakeoverCalls {
 
     /** Completes with null when the node does not answer in time, or is of an earlier release. */
     CompletableFuture<@Nullable Presence> presence(Address of, Deadline deadline) {
-        return ask(of, Kind.PRESENCE, NOTHING, deadline, Presence::decode)
-                .<@Nullable Presence>handle((presence, failure) -> presence);
+        return tryPresence(of, deadline).<@Nullable Presence>handle((presence, failure) -> presence);
+    }
+
+    /** The same, but fails with the reason; with a {@link RefusedException} if the node is of another cluster. */
+    CompletableFuture<Presence> tryPresence(Address of, Deadline deadline) {
+        return ask(of, Kind.PRESENCE, NOTHING, deadline, Presence::decode);
+    }
+
+    /** A node has understood a request, and refused it. */
+    static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String message) {
+            super(message, null, false, false);
+        }
     }
 
     /** Whether a node answers as a member of this node's formation. Nodes of all releases do. */
@@ -52,12 +69,24 @@ final class TakeoverCalls {
         return ask(at, Kind.STATUS, NOTHING, deadline, body -> true).exceptionally(failure -> false);
     }
 
-    CompletableFuture<LogReport> report(Address of) {
-        return ask(of, Kind.REPORT_LOG, NOTHING, Deadline.after(DISK_PATIENCE, scheduler), LogReport::decode);
+    /** @param token as in {@link OwnLog#report} */
+    CompletableFuture<LogReport> report(Address of, @Nullable TokenVersion token) {
+        ByteWriter body = new ByteWriter(64);
+        if (token != null) {
+            token.write(body);
+        }
+        return ask(of, Kind.REPORT_LOG, body.toBytes(), Deadline.after(DISK_PATIENCE, scheduler), LogReport::decode);
+    }
+
+    /** The token in the body of such a request. */
+    static @Nullable TokenVersion token(byte[] body) {
+        return body.length == 0
+                ? null
+                : TokenVersion.read(new ByteReader(ByteBuffer.wrap(body), "an operator's token"));
     }
 
     CompletableFuture<LogReport> ownReport() {
-        return report(self);
+        return report(self, null);
     }
 
     /**
@@ -94,7 +123,7 @@ final class TakeoverCalls {
             } catch (IOException e) {
                 throw FailureException.unknown(to + " has answered something unreadable: " + e.getMessage());
             }
-            throw FailureException.noLeader(to + " has refused: " + response.message());
+            throw new RefusedException(to + " has refused: " + response.message());
         });
     }
 }

@@ -1,10 +1,13 @@
 package io.trivet.server.raft.takeover;
 
 import io.trivet.server.config.Settings;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.peer.MemberRefusal;
+import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,15 +63,26 @@ final class TakeoverPlan {
      * @param own the formation of the node that has made the survey
      * @param self the id of that node
      * @param named the members that the operator has named as lost; null when the operator only asks what would happen
-     * @throws io.trivet.server.failure.FailureException with a {@link TakeoverRefusal}, or for an unknown name
+     * @param hasToken whether the operator asks with a token that the store has
+     * @throws FailureException with a {@link TakeoverRefusal}, for an unknown name, or for a token that has ended
      */
-    static Formation make(Survey.Result survey, Formation own, String self, @Nullable Set<String> named, Instant now) {
+    static Formation make(
+            Survey.Result survey,
+            Formation own,
+            String self,
+            @Nullable Set<String> named,
+            boolean hasToken,
+            Instant now) {
         if (survey.reports().isEmpty()) {
             throw TakeoverRefusal.NOT_SETTLED.because(self + " is starting");
         }
         TakeoverPlan plan = new TakeoverPlan(survey);
         plan.requireNoMajority();
+        if (hasToken) {
+            plan.requireToken(self);
+        }
         plan.requireNewBuilds();
+        plan.requireWilling();
         if (named != null) {
             plan.requireKnown(named);
         }
@@ -122,6 +137,34 @@ final class TakeoverPlan {
         return reports.stream().filter(report -> voters.contains(report.peer())).count() > voters.size() / 2;
     }
 
+    /** The asked node has let the operator in by its own data, which may be older than that of the others. */
+    private void requireToken(String self) {
+        LogReport own = report(self);
+        for (LogReport other : left) {
+            if (other.token() == TokenState.ENDED) {
+                throw new FailureException(
+                        new Failure.Unauthenticated(
+                                other.id()
+                                        + " knows that the token has expired, or was revoked or changed; use the root token, or another one"));
+            } else if (other.token() == TokenState.UNKNOWN
+                    && own != null
+                    && other.last().compareTo(own.last()) > 0) {
+                throw TakeoverRefusal.NO_DATA.because(self + " may have missed a change of the token, and " + other.id()
+                        + " runs 0.5.0, which does not tell; ask " + other.id() + ", or use the root token");
+            }
+        }
+    }
+
+    private void requireWilling() {
+        if (!survey.unwilling().isEmpty()) {
+            String causes = survey.unwilling().stream()
+                    .map(id -> id + " (" + survey.troubles().get(id) + ")")
+                    .collect(Collectors.joining(", "));
+            throw TakeoverRefusal.LOST_DIFFERS.because("these members run, but cannot be asked: " + causes
+                    + "; they are not lost, so correct that, or stop their nodes");
+        }
+    }
+
     private void requireNewBuilds() {
         if (!survey.tooOld().isEmpty()) {
             throw TakeoverRefusal.NODE_TOO_OLD.because("a takeover needs 0.5.0 or newer, and these members run an"
@@ -146,6 +189,9 @@ final class TakeoverPlan {
             if (report.hasLeader()) {
                 throw TakeoverRefusal.NOT_SETTLED.because(
                         report.id() + " still has a leader, so a majority may still run");
+            } else if (!report.obstacle().isEmpty()) {
+                throw TakeoverRefusal.NOT_SETTLED.because(
+                        report.id() + " could not restart for a takeover: " + report.obstacle());
             }
         }
     }
@@ -231,8 +277,15 @@ final class TakeoverPlan {
                 highest(report -> report.committed().getIndex()),
                 highest(LogReport::revision),
                 left.stream().map(LogReport::age).min(Duration::compareTo).orElseThrow(),
-                Math.max(highest(LogReport::term), own.firstTerm()) + SKIPPED_TERMS);
+                Math.max(highest(LogReport::term), own.firstTerm()) + SKIPPED_TERMS,
+                highest(LogReport::clusterMillis),
+                lost.stream().collect(Collectors.toMap(Member::id, this::reason)));
         return new Formation(NodeIdentity.random(), members, takeover);
+    }
+
+    private String reason(Member silent) {
+        return survey.troubles()
+                .getOrDefault(silent.id(), "the node at " + silent.raft() + " has another data directory");
     }
 
     /** A node without a log gives no vote to a candidate that it does not know. */

@@ -8,7 +8,7 @@ import java.util.Locale;
 enum TakeoverRefusal {
     /** The members that answer can elect a leader. */
     MAJORITY_ANSWERS,
-    /** A member has a leader, or is starting. This may pass by itself. */
+    /** A member has a leader, is starting, or could not restart now. This may pass by itself. */
     NOT_SETTLED,
     /** The members that do not answer are others than the operator has named. */
     LOST_DIFFERS,

@@ -12,10 +12,13 @@ import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.statemachine.command.TokenVersion;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** This node's part in takeovers: opens this package, and answers the other members. Thread-safe; only {@link #start} blocks. */
@@ -35,10 +38,9 @@ public final class Takeovers implements AutoCloseable {
     /** Reads the log, and writes the data folder's identity. */
     private final TimerThread disk;
 
-    private final CompletableFuture<?> firstLook;
     private volatile @Nullable OwnLog log;
+    private volatile Supplier<String> restartCheck = () -> "";
 
-    /** Begins to ask the other members whether they have taken over. */
     public Takeovers(
             Scheduler scheduler,
             NodeConfig config,
@@ -54,9 +56,9 @@ public final class Takeovers implements AutoCloseable {
         TakeoverCalls calls =
                 new TakeoverCalls(scheduler, transport, config.self().raft(), this::answer);
         succession = new Succession(folder, calls, disk, fatal);
-        coordinator = new Coordinator(scheduler, folder, members, calls, succession);
+        coordinator = new Coordinator(
+                scheduler, folder, members, () -> Objects.requireNonNull(log).members(), calls, succession);
         monitor = new SuccessorMonitor(scheduler, config.nodeId(), members, transport, calls, succession);
-        firstLook = monitor.askAll();
     }
 
     /**
@@ -68,15 +70,19 @@ public final class Takeovers implements AutoCloseable {
      */
     public void start(OwnLog ownLog, Runnable leaveRaft) {
         log = ownLog;
-        firstLook.join();
+        monitor.askAll(ownLog.members()).join();
         Succession.requireIncluded(folder);
-        succession.whenNoted(leaveRaft);
+        succession.noted().thenRun(leaveRaft);
         succession.whenDone(State.LEFT_OUT, () -> fatal.removed(Succession.leftOut(folder)));
-        disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(ownLog.hasLeader()));
+        disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(ownLog.members(), ownLog.hasLeader()));
     }
 
-    /** @param restart runs when this node has noted a takeover in which it goes on; must not block */
-    public void whenFollowed(Runnable restart) {
+    /**
+     * @param check says why this node could not restart now, and is empty when it could; asked before a takeover is decided
+     * @param restart runs when this node has noted a takeover in which it goes on; must not block
+     */
+    public void restartBy(Supplier<String> check, Runnable restart) {
+        restartCheck = check;
         succession.whenDone(State.TAKING_OVER, restart);
     }
 
@@ -85,9 +91,17 @@ public final class Takeovers implements AutoCloseable {
         return members.formation();
     }
 
-    /** The formation that a takeover would make now. Fails with a {@link TakeoverRefusal}. */
-    public CompletableFuture<Formation> plan() {
-        return Tasks.on(surveys, () -> coordinator.plan(null));
+    /**
+     * The formation that a takeover would make now. Fails with a {@link TakeoverRefusal}.
+     *
+     * @param token with which the operator asks; it must be valid at all members that answer. Null where none is needed
+     */
+    public CompletableFuture<Formation> plan(@Nullable TokenVersion token) {
+        return Tasks.on(surveys, () -> coordinator.plan(null, ofStore(token)));
+    }
+
+    private static @Nullable TokenVersion ofStore(@Nullable TokenVersion token) {
+        return TokenVersion.ROOT.equals(token) ? null : token;
     }
 
     /**
@@ -96,20 +110,24 @@ public final class Takeovers implements AutoCloseable {
      * @param lost the ids of all other members
      * @return completes with the new formation when it is decided, also if that was before; fails as {@link #plan}
      */
-    public CompletableFuture<Formation> takeOver(Set<String> lost) {
-        return Tasks.on(surveys, () -> coordinator.takeOver(lost));
+    public CompletableFuture<Formation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
+        return Tasks.on(surveys, () -> coordinator.takeOver(lost, ofStore(token)));
     }
 
     /** What a node says of itself before it takes part in Raft. */
     public static byte[] presenceAtStart(NodeIdentity identity) {
-        return new Presence(identity, false).encode();
+        return new Presence(identity, false, List.of()).encode();
     }
 
     /** The answer to a request of a takeover, after {@link #start}. */
     public CompletableFuture<PeerResponse> answer(Kind kind, byte[] body) {
         OwnLog own = Objects.requireNonNull(log);
         CompletableFuture<byte[]> answer = switch (kind) {
-            case REPORT_LOG -> Tasks.on(disk, () -> own.report().encode());
+            case REPORT_LOG ->
+                Tasks.on(
+                        disk,
+                        () -> own.report(TakeoverCalls.token(body), restartCheck.get())
+                                .encode());
             case TAKE_OVER ->
                 Tasks.on(disk, () -> NodeIdentity.decode(body))
                         .thenCompose(bearer -> follow(Objects.requireNonNull(bearer.formation()), own))
@@ -127,7 +145,9 @@ public final class Takeovers implements AutoCloseable {
     }
 
     private byte[] presence(OwnLog own) {
-        return new Presence(folder.identity(), own.hasLeader()).encode();
+        return new Presence(
+                        folder.identity(), own.hasLeader(), members.current().removed())
+                .encode();
     }
 
     @Override

@@ -4,7 +4,7 @@
  * <ol>
  *   <li>The node that an operator asks ({@code Coordinator}) runs a {@code Survey} of all members, and {@code TakeoverPlan} makes a formation of it, or refuses.
  *   <li>The member with the newest log writes the formation into its data folder ({@code Succession}). That is the decision.
- *   <li>It tells the others. A member that misses this finds it out by asking ({@code SuccessorMonitor}), and so does one that is left out.
+ *   <li>It tells the others. A member that misses this finds it out by asking ({@code SuccessorMonitor}), and so does one that is left out. {@code Witnesses} decides which members it believes.
  *   <li>Each member restarts its parts. {@code LogFork} appends the new cluster's first entries on the member with the newest log.
  *   <li>Raft does the rest: only that member can be elected, and it sends the others what they lack.
  * </ol>

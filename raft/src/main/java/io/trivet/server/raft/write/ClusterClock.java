@@ -30,6 +30,8 @@ public final class ClusterClock {
     /** By how much the cluster's time is ahead of the monotonic clock, in nanoseconds. */
     private volatile long ahead;
 
+    private volatile long earliest;
+
     /**
      * @param applied the time of the last entry applied which has one
      * @param nanoTime the monotonic clock
@@ -66,7 +68,12 @@ public final class ClusterClock {
 
     /** The time now, as far as this node knows: other than on the leader it may be a little behind. */
     public long millis() {
-        return NANOSECONDS.toMillis(nanoTime.getAsLong() + ahead);
+        return Math.max(earliest, NANOSECONDS.toMillis(nanoTime.getAsLong() + ahead));
+    }
+
+    /** Has the clock show no time before that of a takeover, while the entry with that time is not applied yet. */
+    public void notBefore(long millis) {
+        earliest = millis;
     }
 
     /**

@@ -15,6 +15,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.raft.storage.Stopwatch;
 import io.trivet.server.raft.storage.WriteMetrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Entry;
@@ -45,6 +46,7 @@ public final class LogApplier extends StateMachineAdapter {
 
     private final Scheduler scheduler;
     private final Synced synced;
+    private final Stopwatch applying;
     private final Store store;
     private final Snapshots snapshots;
     private final Leadership leadership;
@@ -56,6 +58,7 @@ public final class LogApplier extends StateMachineAdapter {
     public LogApplier(
             Scheduler scheduler,
             Synced synced,
+            Stopwatch applying,
             Store store,
             Snapshots snapshots,
             Leadership leadership,
@@ -64,6 +67,7 @@ public final class LogApplier extends StateMachineAdapter {
             WriteMetrics metrics) {
         this.scheduler = scheduler;
         this.synced = synced;
+        this.applying = applying;
         this.store = store;
         this.snapshots = snapshots;
         this.leadership = leadership;
@@ -106,12 +110,15 @@ public final class LogApplier extends StateMachineAdapter {
                 synced.await(last.index(), last.term());
             }
             long begun = scheduler.nanoTime();
+            applying.start();
             List<List<Outcome>> outcomes = store.apply(entries, entry -> proposals.get(entry) != null);
             count(entries, proposals, begun, scheduler.nanoTime());
             complete(proposals, outcomes);
             applied.run();
         } catch (RuntimeException | Error e) {
             halt(committed, proposals, e);
+        } finally {
+            applying.stop();
         }
     }
 

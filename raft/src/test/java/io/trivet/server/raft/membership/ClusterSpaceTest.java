@@ -11,6 +11,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,20 @@ class ClusterSpaceTest implements OwnCondition {
     void when_aMemberHasNoSpaceForASnapshot_then_writesGoOn() {
         leadership.started(1);
         other = new MemberStatus(
-                Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, "too large", new Loading(0, 100), Map.of());
+                Role.FOLLOWER,
+                1,
+                "n1",
+                1,
+                1,
+                0,
+                "test",
+                2,
+                2,
+                "too large",
+                new Loading(0, 100),
+                Map.of(),
+                "",
+                Duration.ZERO);
         assertEquals("", look());
     }
 

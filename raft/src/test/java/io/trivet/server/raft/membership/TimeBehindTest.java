@@ -100,7 +100,22 @@ class TimeBehindTest {
 
     private void answer(long applied, Map<String, Duration> own) {
         behind.answered(
-                "b", new MemberStatus(Role.FOLLOWER, 1, "a", applied, applied, 0, "", 1, 1, "", Loading.NONE, own));
+                "b",
+                new MemberStatus(
+                        Role.FOLLOWER,
+                        1,
+                        "a",
+                        applied,
+                        applied,
+                        0,
+                        "",
+                        1,
+                        1,
+                        "",
+                        Loading.NONE,
+                        own,
+                        "",
+                        Duration.ZERO));
     }
 
     private long millis(String member) {

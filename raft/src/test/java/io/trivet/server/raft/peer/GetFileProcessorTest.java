@@ -24,7 +24,7 @@ class GetFileProcessorTest {
         new Random(1).nextBytes(content);
         Files.write(folder.resolve("file"), content);
         long reader = FileService.getInstance().addReader(new LocalDirReader(folder.toString()));
-        GetFileProcessor processor = new GetFileProcessor(Runnable::run);
+        GetFileProcessor processor = new GetFileProcessor(Runnable::run, request -> true);
         ByteArrayOutputStream received = new ByteArrayOutputStream();
         for (int part = 0; part <= 10; part++) {
             GetFileRequest request = GetFileRequest.newBuilder()

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -50,7 +51,11 @@ class MemberNetworkTest {
                 null,
                 request -> new CompletableFuture<>())) {
             network.listen();
-            network.takePartInRaft(never -> {}, new NoLeader(), 0);
+            network.takePartInRaft(
+                    never -> {},
+                    new NoLeader(),
+                    new RaftGuards(any -> true, any -> true, any -> true, term -> false),
+                    0);
             ask(address, PingRequest.newBuilder().setSendTimestamp(1).build());
             ask(
                     address,
@@ -131,6 +136,11 @@ class MemberNetworkTest {
         @Override
         public PeerConnections connections() {
             return members.connections;
+        }
+
+        @Override
+        public LogEntry entry(long index) {
+            return null;
         }
     }
 }

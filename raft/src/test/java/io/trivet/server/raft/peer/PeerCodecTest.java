@@ -83,7 +83,9 @@ class PeerCodecTest {
                 2,
                 "its disk is full",
                 new Loading(5, 7),
-                Map.of("node1", Duration.ofMillis(1234), "node2", Duration.ZERO));
+                Map.of("node1", Duration.ofMillis(1234), "node2", Duration.ZERO),
+                "its disk hangs",
+                Duration.ofMillis(3));
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }
@@ -92,11 +94,14 @@ class PeerCodecTest {
     @Test
     void when_aMessageHasNoLevel_then_itIsTheOldest() throws IOException {
         MemberStatus status = new MemberStatus(Role.LEADER, 3, "node2", 10, 12, 9, "0.1.0", 1, 1, "");
+        int ofDisk = Short.BYTES + Long.BYTES;
         assertEquals(
                 status,
                 PeerCodec.decodeStatus(
-                        without(3 * Integer.BYTES + Short.BYTES + 2 * Long.BYTES, PeerCodec.encode(status))));
-        assertEquals(status, PeerCodec.decodeStatus(without(Integer.BYTES, PeerCodec.encode(status))), "of 0.4.0");
+                        without(3 * Integer.BYTES + Short.BYTES + 2 * Long.BYTES + ofDisk, PeerCodec.encode(status))));
+        assertEquals(
+                status, PeerCodec.decodeStatus(without(Integer.BYTES + ofDisk, PeerCodec.encode(status))), "of 0.4.0");
+        assertEquals(status, PeerCodec.decodeStatus(without(ofDisk, PeerCodec.encode(status))), "of 0.5.0");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c");
         Newcomer newcomer = new Newcomer(identity, 1);
         assertEquals(newcomer, PeerCodec.decodeNewcomer(without(Integer.BYTES, PeerCodec.encode(newcomer))));

@@ -123,8 +123,8 @@ class JRaftLogStorageTest {
     }
 
     private JRaftLogStorage open() {
-        JRaftLogStorage log =
-                new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer());
+        JRaftLogStorage log = new JRaftLogStorage(
+                clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer(), new DiskHealth(clock));
         configurations = new ConfigurationManager();
         assertTrue(log.init(options()));
         return log;

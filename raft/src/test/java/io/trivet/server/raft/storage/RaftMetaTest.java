@@ -8,6 +8,8 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
+import io.trivet.server.concurrent.ManualScheduler;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +25,7 @@ class RaftMetaTest {
     private boolean isNew = true;
 
     private RaftMeta open(AtomicLong term) {
-        RaftMeta meta = new RaftMeta(folder.toString(), new RaftOptions(), term, () -> isNew);
+        RaftMeta meta = new RaftMeta(folder.toString(), term, new Stopwatch(new ManualScheduler()), () -> isNew);
         RaftMetaStorageOptions options = new RaftMetaStorageOptions();
         options.setNode(new NodeImpl());
         assertTrue(meta.init(options));
@@ -67,5 +69,40 @@ class RaftMetaTest {
         isNew = false;
         IllegalStateException refusal = assertThrows(IllegalStateException.class, () -> open(new AtomicLong()));
         assertEquals("raft/meta/raft_meta is gone; the node has forgotten its vote", refusal.getMessage());
+    }
+
+    @Test
+    void when_anyBitOfTheFileIsFlipped_then_itIsRefused() throws Exception {
+        open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
+        Path file = folder.resolve("raft_meta");
+        byte[] right = Files.readAllBytes(file);
+
+        for (int bit = 0; bit < right.length * Byte.SIZE; bit++) {
+            byte[] wrong = right.clone();
+            wrong[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(file, wrong);
+            assertThrows(IllegalStateException.class, () -> open(new AtomicLong()), "bit " + bit);
+        }
+    }
+
+    /** Releases up to 0.5.0 use JRaft's class. */
+    @Test
+    void when_aNodeIsDowngradedAndUpgraded_then_eachReadsTheVoteOfTheOther() throws Exception {
+        open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
+        LocalRaftMetaStorage old = new LocalRaftMetaStorage(folder.toString(), new RaftOptions());
+        RaftMetaStorageOptions options = new RaftMetaStorageOptions();
+        options.setNode(new NodeImpl());
+
+        assertTrue(old.init(options));
+        assertEquals(7, old.getTerm());
+        assertEquals(CANDIDATE, old.getVotedFor());
+
+        old.setTerm(8);
+        long withoutChecksum = Files.size(folder.resolve("raft_meta"));
+        RaftMeta upgraded = open(new AtomicLong());
+
+        assertEquals(8, upgraded.getTerm());
+        assertEquals(CANDIDATE, upgraded.getVotedFor());
+        assertEquals(withoutChecksum + Integer.BYTES, Files.size(folder.resolve("raft_meta")));
     }
 }

@@ -2,6 +2,7 @@ package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
@@ -40,11 +41,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,7 @@ class SnapshotDownloadTest {
     private Loading loading = Loading.NONE;
     private long freeBytes = UNLIMITED;
     private Runnable whileSending = () -> {};
+    private Predicate<GetFileRequest> maySend = request -> true;
     private Store followersStore;
     private DownloadGate gate;
     private PartialSnapshot partial;
@@ -247,6 +251,65 @@ class SnapshotDownloadTest {
         }
     }
 
+    @Test
+    void when_theLeadersFileIsDamaged_then_itIsNotSentAndTheLeaderKnows() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(1);
+            SnapshotReader snapshot = leader.save();
+            Path table = damageLargestTable(snapshot);
+            maySend = leader.owner.offers()::maySend;
+
+            assertEquals(RaftError.ECANCELED, copy(snapshot).getRaftError());
+
+            assertTrue(sent < Files.size(table), () -> sent + " bytes were sent");
+            assertTrue(leader.health.damage().getMessage().contains(table.toString()));
+        }
+    }
+
+    /** JRaft ends the node for EIO. */
+    @Test
+    void when_aLeaderOfAnEarlierReleaseSendsDamage_then_itIsNotKeptAndThisNodeGoesOn() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(1);
+            SnapshotReader snapshot = leader.save();
+            String table = damageLargestTable(snapshot).getFileName().toString();
+
+            SnapshotCopier copier = copy(snapshot);
+
+            assertEquals(RaftError.ECANCELED, copier.getRaftError());
+            assertTrue(copier.getErrorMsg().contains("is damaged"), copier::toString);
+            assertTrue(Disk.list(received()).stream()
+                    .noneMatch(file -> file.toString().contains(table)));
+        }
+    }
+
+    @Test
+    void when_theLastIndexOfASnapshotIsDamaged_then_itIsNeitherSentNorLoaded() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(1);
+            Path meta = Path.of(leader.save().getPath(), "__raft_snapshot_meta");
+            String bytes = Files.readString(meta, StandardCharsets.ISO_8859_1);
+            Files.writeString(meta, bytes.replace("\b\1\20\1", "\b\3\20\1"), StandardCharsets.ISO_8859_1);
+            SnapshotReader snapshot = leader.snapshots.open();
+            assertEquals(3, snapshot.load().getLastIncludedIndex());
+            maySend = leader.owner.offers()::maySend;
+
+            assertFalse(copy(snapshot).isOk());
+            assertFalse(leader.owner.load(snapshot));
+            assertNotNull(leader.health.damage());
+        }
+    }
+
+    private static Path damageLargestTable(SnapshotReader snapshot) throws Exception {
+        Path table = Disk.list(checkpoint(snapshot)).stream()
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
+        byte[] bytes = Files.readAllBytes(table);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(table, bytes);
+        return table;
+    }
+
     /** JRaft does so when this node has not heard its leader for a moment. */
     @Test
     void when_copyIsCancelledWhileTheLeaderSends_then_itGoesOn() throws Exception {
@@ -345,7 +408,10 @@ class SnapshotDownloadTest {
     /** Begins to copy, as after a restart of the follower. */
     private SnapshotCopier start(SnapshotReader offered) {
         partial = new PartialSnapshot(clock, received(), gate);
-        follower = folders("follower", partial);
+        follower = folders(
+                "follower",
+                partial,
+                new Snapshots(clock, followersStore, "test", new DiskHealth(clock), new Metrics()));
         SnapshotCopierOptions options = new SnapshotCopierOptions();
         options.setRaftClientService(members);
         return follower.startToCopyFrom(offered.generateURIForCopy(), options);
@@ -355,12 +421,11 @@ class SnapshotDownloadTest {
         return folder.resolve("received");
     }
 
-    private SnapshotFolders folders(String name, PartialSnapshot received) {
+    private SnapshotFolders folders(String name, PartialSnapshot received, Snapshots owner) {
         NodeOptions options = new NodeOptions();
         options.setSnapshotUri(folder.resolve(name).toString());
         options.setRaftOptions(new RaftOptions());
-        Snapshots none = new Snapshots(clock, followersStore, "test", new Metrics());
-        SnapshotFolders folders = new SnapshotFolders(clock, options, received, none, clock.timer("test"));
+        SnapshotFolders folders = new SnapshotFolders(clock, options, received, owner, clock.timer("test"));
         assertTrue(folders.init(null));
         folders.setServerAddr(new Endpoint("[fd00::1]", 7001));
         return folders;
@@ -384,7 +449,7 @@ class SnapshotDownloadTest {
         sending.await();
         whileSending.run();
         FutureImpl<Message> answer = new FutureImpl<>();
-        if (sent >= allowed) {
+        if (sent >= allowed || !maySend.test(request)) {
             answer.failure(new RemotingException("the connection was lost"));
             return answer;
         }
@@ -403,12 +468,14 @@ class SnapshotDownloadTest {
     private final class Leader implements AutoCloseable {
         private final Path home;
         private final Store store;
+        private final DiskHealth health = new DiskHealth(clock);
+        private final Snapshots owner = new Snapshots(clock, followersStore, "test", health, new Metrics());
         private final SnapshotFolders snapshots;
 
         Leader(String name) {
             home = folder.resolve(name);
             store = Store.open(home.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-            snapshots = folders(name + "/snapshot", new PartialSnapshot(clock, home.resolve("received"), gate));
+            snapshots = folders(name + "/snapshot", new PartialSnapshot(clock, home.resolve("received"), gate), owner);
         }
 
         /** Writes values that cannot be compressed. */

@@ -65,7 +65,7 @@ class SnapshotScheduleTest {
         config =
                 ConfigLoader.load(null, List.of("raft.snapshot_log_entries=" + ENTRIES, "raft.snapshot_log_size=1MiB"));
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        snapshots = new Snapshots(clock, store, "test", new Metrics());
+        snapshots = new Snapshots(clock, store, "test", new DiskHealth(clock), new Metrics());
         disk.totalBytes = 10L << 30;
         disk.freeBytes = 5L << 30;
         space = new StorageSpace(clock, config.limits(), store, folder, disk);
@@ -140,10 +140,37 @@ class SnapshotScheduleTest {
     @Test
     void when_memberWaitsForSpace_then_nobodyWaitsForIt() {
         apply(ENTRIES);
-        update(new MemberStatus(Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "", new Loading(0, 100), Map.of()));
+        update(new MemberStatus(
+                Role.FOLLOWER,
+                1,
+                "node1",
+                4,
+                4,
+                0,
+                "test",
+                1,
+                1,
+                "",
+                new Loading(0, 100),
+                Map.of(),
+                "",
+                Duration.ZERO));
         assertEquals(0, run());
         update(new MemberStatus(
-                Role.FOLLOWER, 1, "node1", 4, 4, 0, "test", 1, 1, "full", new Loading(0, 100), Map.of()));
+                Role.FOLLOWER,
+                1,
+                "node1",
+                4,
+                4,
+                0,
+                "test",
+                1,
+                1,
+                "full",
+                new Loading(0, 100),
+                Map.of(),
+                "",
+                Duration.ZERO));
         assertEquals(1, run());
     }
 

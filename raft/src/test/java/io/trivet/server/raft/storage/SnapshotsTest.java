@@ -22,7 +22,8 @@ class SnapshotsTest {
     @Test
     void when_nodeStopsWhileSnapshotsAreMade_then_eachEndsAndJRaftIsTold() throws Exception {
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
-            Snapshots snapshots = new Snapshots(SystemScheduler.INSTANCE, store, "test", new Metrics());
+            Snapshots snapshots = new Snapshots(
+                    SystemScheduler.INSTANCE, store, "test", new DiskHealth(SystemScheduler.INSTANCE), new Metrics());
             CountDownLatch busy = new CountDownLatch(1);
             CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
             snapshots.flushAndThen(() -> {
@@ -49,7 +50,11 @@ class SnapshotsTest {
     @Test
     void when_theStoreCannotBeFlushed_then_theSnapshotIsTriedAllTheSame() throws Exception {
         Snapshots snapshots = new Snapshots(
-                SystemScheduler.INSTANCE, null, "test", new Metrics()); // a failure that nobody has foreseen
+                SystemScheduler.INSTANCE,
+                null,
+                "test",
+                new DiskHealth(SystemScheduler.INSTANCE),
+                new Metrics()); // a failure that nobody has foreseen
         CountDownLatch tried = new CountDownLatch(1);
         snapshots.flushAndThen(tried::countDown);
         assertTrue(tried.await(30, TimeUnit.SECONDS));

@@ -10,12 +10,14 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
+import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,6 +33,7 @@ class TakeoverPlanTest {
     private final List<Report> reports = new ArrayList<>();
     private List<String> starting = List.of();
     private List<String> tooOld = List.of();
+    private List<String> unwilling = List.of();
 
     /** What a member reports. */
     private final class Report {
@@ -45,6 +48,8 @@ class TakeoverPlanTest {
         private boolean hasLeader;
         private boolean needsTokens;
         private String shortage = "";
+        private TokenState token = TokenState.VALID;
+        private String obstacle = "";
 
         Report(String id, LogId committed, LogId... tail) {
             this.id = id;
@@ -74,7 +79,10 @@ class TakeoverPlanTest {
                             age,
                             hasLeader,
                             needsTokens,
-                            shortage)
+                            shortage,
+                            committed.getIndex() * 100,
+                            token,
+                            obstacle)
                     .encode());
         }
     }
@@ -89,7 +97,13 @@ class TakeoverPlanTest {
 
     private Formation plan(Set<String> lost) {
         List<LogReport> sent = reports.stream().map(Report::sent).toList();
-        return TakeoverPlan.make(new Survey.Result(sent, starting, tooOld, null), own, "b1", lost, NOW);
+        return TakeoverPlan.make(
+                new Survey.Result(sent, starting, tooOld, unwilling, Map.of("a1", "refused", "a2", "timed out"), null),
+                own,
+                "b1",
+                lost,
+                true,
+                NOW);
     }
 
     private String refusal(Set<String> lost) {
@@ -123,7 +137,15 @@ class TakeoverPlanTest {
                         101,
                         1010,
                         Duration.ofSeconds(12),
-                        1005),
+                        1005,
+                        10_100,
+                        Map.of(
+                                "a1",
+                                "refused",
+                                "a2",
+                                "timed out",
+                                "a3",
+                                "the node at a3:7001 has another data directory")),
                 formation.takeover());
         assertEquals(
                 Stream.of("b1", "b2", "b3")
@@ -266,8 +288,12 @@ class TakeoverPlanTest {
                 SITE_A);
         reports.get(2).hasLeader = true;
         assertRefused("not_settled: b3 still has a leader", SITE_A);
+        reports.get(0).obstacle = "its key is half replaced";
+        assertRefused("not_settled: b1 could not restart for a takeover: its key is half replaced", SITE_A);
         starting = List.of("a2");
         assertRefused("not_settled: a2 is starting", SITE_A);
+        unwilling = List.of("a1");
+        assertRefused("lost_differs: these members run, but cannot be asked: a1 (refused);", null);
         tooOld = List.of("a1");
         assertRefused("node_too_old", SITE_A);
     }
@@ -290,5 +316,18 @@ class TakeoverPlanTest {
     void when_noMemberHasData_then_itIsRefused() {
         new Report("b1", new LogId(0, 0));
         assertRefused("no_data", null);
+    }
+
+    @Test
+    void when_anotherMemberKnowsThatTheTokenHasEnded_then_itIsRefused() {
+        siteB();
+        reports.get(2).token = TokenState.ENDED;
+
+        Failure failure =
+                assertThrows(FailureException.class, () -> plan(SITE_A)).failure();
+
+        assertTrue(
+                failure instanceof Failure.Unauthenticated && failure.detail().startsWith("b3 knows"),
+                failure::toString);
     }
 }

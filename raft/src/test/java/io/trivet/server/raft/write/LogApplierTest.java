@@ -26,9 +26,11 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
+import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.JRaftLogStorage;
 import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.raft.storage.Stopwatch;
 import io.trivet.server.raft.storage.WriteMetrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -69,7 +71,8 @@ class LogApplierTest {
                 SystemScheduler.INSTANCE,
                 Files.createDirectory(folder.resolve("log")),
                 metrics,
-                new CommitIndexAdvancer());
+                new CommitIndexAdvancer(),
+                new DiskHealth(SystemScheduler.INSTANCE));
         LogStorageOptions options = new LogStorageOptions();
         options.setConfigurationManager(new ConfigurationManager());
         assertTrue(log.init(options));
@@ -80,8 +83,14 @@ class LogApplierTest {
         return new LogApplier(
                 SystemScheduler.INSTANCE,
                 synced,
+                new Stopwatch(SystemScheduler.INSTANCE),
                 store,
-                new Snapshots(SystemScheduler.INSTANCE, store, "test", new Metrics()),
+                new Snapshots(
+                        SystemScheduler.INSTANCE,
+                        store,
+                        "test",
+                        new DiskHealth(SystemScheduler.INSTANCE),
+                        new Metrics()),
                 leadership,
                 () -> {},
                 fatal,

@@ -1,0 +1,112 @@
+package io.trivet.server.raft;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.core.AppliedIndex;
+import com.alipay.sofa.jraft.core.NodeLog;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DivergedException;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.storage.Disk;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link DivergenceCheck} of a node, and stops the node when that finds something. Thread-safe. */
+final class Divergence implements DivergenceCheck.Log {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Divergence.class);
+
+    private final LogManager log;
+    private final RaftStorage storage;
+    private final Store store;
+    private final DataFolder folder;
+    private final Runnable leaveRaft;
+    private final FatalErrorHandler fatal;
+    private final AppliedFile noted;
+    private final AtomicLong applied;
+
+    /**
+     * @param jraft has started, and receives no message yet
+     * @param leaveRaft has this node take no further part in Raft, and serve no linearizable read
+     */
+    Divergence(
+            Node jraft,
+            RaftStorage storage,
+            AppliedFile noted,
+            Store store,
+            DataFolder folder,
+            Runnable leaveRaft,
+            FatalErrorHandler fatal) {
+        this.log = NodeLog.of(jraft);
+        this.storage = storage;
+        this.noted = noted;
+        this.store = store;
+        this.folder = folder;
+        this.leaveRaft = leaveRaft;
+        this.fatal = fatal;
+        this.applied = new AtomicLong(store.appliedIndex());
+        new AppliedIndex(jraft).listen(index -> applied.accumulateAndGet(index, Math::max));
+    }
+
+    DivergenceCheck check() {
+        return new DivergenceCheck(this, this::conflictAt, this::stopForGood);
+    }
+
+    @Override
+    public long appliedIndex() {
+        return Math.max(applied.get(), noted.index());
+    }
+
+    @Override
+    public long currentTerm() {
+        return storage.term();
+    }
+
+    @Override
+    public long lastIndex() {
+        return log.getLastLogIndex();
+    }
+
+    @Override
+    public long term(long index) {
+        return log.getTerm(index);
+    }
+
+    @Override
+    public @Nullable LogEntry entry(long index) {
+        return storage.log().getEntry(index);
+    }
+
+    /** JRaft cannot take back its own entries either, but it forgets at a restart that it has applied them. */
+    private void conflictAt(long index) {
+        if (index <= Math.max(store.appliedIndex(), noted.index())) {
+            stopForGood();
+        } else {
+            leaveRaft.run();
+            fatal.halt(
+                    "the leader's log lacks the committed entry " + index
+                            + ", which has no writes: a member has forgotten entries; start this node again",
+                    null);
+        }
+    }
+
+    private void stopForGood() {
+        leaveRaft.run();
+        try {
+            NodeIdentity self = folder.identity();
+            folder.leave(self.with(State.DIVERGED, self.origin()));
+        } catch (IOException e) { // it finds the same again after its next start
+            LOG.error("cannot note in {} that the node has diverged: {}", folder.root(), Disk.reason(e));
+        }
+        fatal.halt(folder.divergence(), new DivergedException(folder));
+    }
+}

@@ -1,0 +1,63 @@
+package io.trivet.server.raft.peer;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.google.protobuf.UnknownFieldSet;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checksum of one of the leader's entries, which it sends along until a follower has accepted its log. Raft takes two entries with the
+ * same index and term for equal. But members that have forgotten a term can elect a second leader in it. The fields are unknown to JRaft's
+ * message, so releases up to 0.5.0 ignore them.
+ */
+public record EntryChecksum(long index, long term, long checksum) {
+
+    private static final int FIELD = 100;
+
+    /** How many of Raft's own entries are passed over. Those of two leaders are the same, but writes have the leader's clock. */
+    private static final int MAX_PASSED = 16;
+
+    /**
+     * That of the last entry with writes, up to an index; null when there is none nearby.
+     *
+     * @param log gives null for an entry that it does not have
+     */
+    static @Nullable EntryChecksum upTo(long index, LongFunction<@Nullable LogEntry> log) {
+        for (long at = index; at > Math.max(0, index - MAX_PASSED); at--) {
+            LogEntry entry = log.apply(at);
+            if (entry != null && entry.getType() == EntryType.ENTRY_TYPE_DATA && entry.hasChecksum()) {
+                return new EntryChecksum(at, entry.getId().getTerm(), entry.getChecksum());
+            }
+        }
+        return null;
+    }
+
+    /** Null when the request has none. */
+    public static @Nullable EntryChecksum in(AppendEntriesRequest request) {
+        List<Long> values = request.getUnknownFields().getField(FIELD).getFixed64List();
+        return values.size() == 3 ? new EntryChecksum(values.get(0), values.get(1), values.get(2)) : null;
+    }
+
+    public AppendEntriesRequest addTo(AppendEntriesRequest request) {
+        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
+                .addFixed64(index)
+                .addFixed64(term)
+                .addFixed64(checksum)
+                .build();
+        return request.toBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(FIELD, field).build())
+                .build();
+    }
+
+    /** Whether an entry with this index has the same term, and other writes. */
+    public boolean contradicts(@Nullable LogEntry entry) {
+        return entry != null
+                && entry.getId().getTerm() == term
+                && entry.hasChecksum()
+                && entry.getChecksum() != checksum;
+    }
+}

@@ -1,0 +1,32 @@
+package io.trivet.server.raft.peer;
+
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+
+/**
+ * What this node's storage decides about a message before JRaft gets it.
+ *
+ * @param entries whether the leader's entries, or its heartbeat, agree with what this node has applied
+ * @param snapshots the same for the leader's snapshot
+ * @param files whether a file of this node's snapshot may be sent; may read all of it
+ * @param waitsForDisk whether JRaft may wait for the disk with a message of this term; never blocks
+ */
+public record RaftGuards(
+        Predicate<AppendEntriesRequest> entries,
+        Predicate<InstallSnapshotRequest> snapshots,
+        Predicate<GetFileRequest> files,
+        LongPredicate waitsForDisk) {
+
+    /** JRaft's response to a message that it has not got. The sender tries again later. */
+    static ErrorResponse refusal(String why) {
+        return ErrorResponse.newBuilder()
+                .setErrorCode(RaftError.EBUSY.getNumber())
+                .setErrorMsg(why)
+                .build();
+    }
+}

@@ -1,0 +1,104 @@
+package io.trivet.server.raft.storage;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.statemachine.command.DamagedException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Whether this node's disk hangs, is slow, or has damaged a file. Thread-safe; nothing waits for the disk. */
+public final class DiskHealth {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
+
+    /** A call that takes longer is reported as hanging. */
+    private static final long HANG_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** So many of the last syncs count. One or two slow ones are no slow disk. */
+    private static final int SYNCS = 5;
+
+    private final Stopwatch log;
+    private final Stopwatch vote;
+    private final Stopwatch apply;
+    private final AtomicLongArray syncNanos = new AtomicLongArray(SYNCS);
+    private final AtomicLong syncs = new AtomicLong();
+    private final AtomicReference<@Nullable DamagedException> damage = new AtomicReference<>();
+
+    public DiskHealth(Scheduler scheduler) {
+        log = new Stopwatch(scheduler);
+        vote = new Stopwatch(scheduler);
+        apply = new Stopwatch(scheduler);
+    }
+
+    /** Runs while the log is written. */
+    public Stopwatch log() {
+        return log;
+    }
+
+    /** Runs while the term and the vote are written. JRaft holds its lock meanwhile. */
+    public Stopwatch vote() {
+        return vote;
+    }
+
+    /** Runs while the apply thread reads or writes the store. */
+    public Stopwatch apply() {
+        return apply;
+    }
+
+    /** The log has written and synced entries in this time. */
+    public void synced(long nanos) {
+        syncNanos.set((int) (syncs.getAndIncrement() % SYNCS), nanos);
+    }
+
+    /** How often the log has done so. */
+    public long syncs() {
+        return syncs.get();
+    }
+
+    /** The median time of the log's last syncs; zero before there are enough. */
+    public Duration syncTime() {
+        long[] last = new long[SYNCS];
+        Arrays.setAll(last, syncNanos::get);
+        Arrays.sort(last);
+        return Duration.ofNanos(last[SYNCS / 2]);
+    }
+
+    /** A file of the store or of a snapshot is damaged. It was found before any request needed it. */
+    public void damaged(DamagedException found) {
+        if (damage.compareAndSet(null, found)) {
+            LOG.error(
+                    "this node's data is damaged, and it exits as soon as the others are a quorum without it: {}",
+                    found.getMessage());
+        }
+    }
+
+    /** The first that was found; null without any. */
+    public @Nullable DamagedException damage() {
+        return damage.get();
+    }
+
+    /** What hangs, as words that follow a node's name and a colon; empty when nothing does. */
+    public String hang() {
+        long disk = Math.max(log.nanos(), vote.nanos());
+        long store = apply.nanos();
+        if (disk > HANG_NANOS) {
+            return "its disk hangs, and has not finished a sync for " + TimeUnit.NANOSECONDS.toSeconds(disk) + " s";
+        }
+        return store > HANG_NANOS
+                ? "its disk hangs or is overloaded, and its store has applied nothing for "
+                        + TimeUnit.NANOSECONDS.toSeconds(store) + " s"
+                : "";
+    }
+
+    /** As {@link #hang}, or else the damage. */
+    public String fault() {
+        String hang = hang();
+        return hang.isEmpty() && damage() != null ? "its data is damaged, and it has to be replaced" : hang;
+    }
+}

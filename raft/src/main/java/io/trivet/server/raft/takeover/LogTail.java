@@ -1,0 +1,140 @@
+package io.trivet.server.raft.takeover;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.accounts.Accounts;
+import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.command.AccountChange;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.command.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the entries of a log say that its store has not applied. They may be committed, and after a takeover they are.
+ *
+ * @param applied the index that the store had applied
+ * @param lastOfTerms the last entry of each term, oldest first
+ * @param membership once the store has applied them all
+ * @param wallMillis the leader's clock at the last write
+ * @param clusterMillis the cluster's latest time
+ * @param accountChanges the commands that change tokens, users or roles, by their index
+ */
+record LogTail(
+        long applied,
+        List<LogId> lastOfTerms,
+        Membership membership,
+        long wallMillis,
+        long clusterMillis,
+        List<Map.Entry<Long, Command>> accountChanges) {
+
+    /** Reads the entries up to an index. Null when a leader or a snapshot has removed one meanwhile. */
+    static @Nullable LogTail read(LogManager log, long lastIndex, Store store) {
+        long applied = store.appliedIndex();
+        Membership membership = store.membership();
+        long wallMillis = store.wallMillis();
+        long clusterMillis = store.time().millis();
+        TreeMap<Long, LogId> lastOfTerms = new TreeMap<>();
+        List<Map.Entry<Long, Command>> accountChanges = new ArrayList<>();
+        for (long index = Math.max(applied + 1, log.getFirstLogIndex()); index <= lastIndex; index++) {
+            LogEntry entry = log.getEntry(index);
+            if (entry == null) {
+                return null;
+            }
+            lastOfTerms.put(entry.getId().getTerm(), entry.getId());
+            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+                Proposal proposal = ProposalCodec.decode(entry.getData());
+                wallMillis = proposal.wallMillis();
+                clusterMillis = Math.max(clusterMillis, proposal.clusterMillis());
+                for (Write write : proposal.writes()) {
+                    membership = after(membership, write.command(), index);
+                    if (changesAccounts(write.command())) {
+                        accountChanges.add(Map.entry(index, write.command()));
+                    }
+                }
+            }
+        }
+        return new LogTail(
+                applied, List.copyOf(lastOfTerms.values()), membership, wallMillis, clusterMillis, accountChanges);
+    }
+
+    /** The members once the store has applied the command at an index. */
+    private static Membership after(Membership before, Command command, long index) {
+        Membership next = null;
+        if (command instanceof Command.TakeOver takeOver) {
+            next = takeOver.membership();
+        } else if (command instanceof Command.ChangeMembers change
+                && change.membership().index() == before.index()) {
+            next = change.membership();
+        }
+        return next == null ? before : new Membership(index, next.members(), next.removed());
+    }
+
+    private static boolean changesAccounts(Command command) {
+        return command instanceof Command.DeleteToken
+                || command instanceof Command.ChangeToken
+                || command instanceof Command.ChangeAccounts;
+    }
+
+    /** Whether an entry turns tokens on. */
+    boolean enablesTokens() {
+        return accountChanges.stream()
+                .anyMatch(entry -> entry.getValue() instanceof Command.ChangeAccounts accounts
+                        && accounts.change() instanceof AccountChange.Enable enable
+                        && enable.isOn());
+    }
+
+    /**
+     * Whether a token was revoked or changed after a version of it, or has expired.
+     *
+     * @param stored the store's, which may be older than that version
+     */
+    boolean hasEnded(TokenVersion version, Accounts stored, long nowMillis) {
+        Token token = stored.tokens().get(version.id());
+        if (applied >= version.number()) {
+            ExpiryTime expiry = token == null ? null : token.expiry();
+            if (token == null
+                    || !stored.version(token).equals(version)
+                    || (expiry != null && expiry.left(nowMillis) == 0)) {
+                return true;
+            }
+        }
+        return accountChanges.stream()
+                .anyMatch(
+                        entry -> entry.getKey() > version.number() && mayChange(entry.getValue(), version.id(), token));
+    }
+
+    /** @param token null if the store does not have it yet */
+    private static boolean mayChange(Command command, String id, @Nullable Token token) {
+        if (command instanceof Command.DeleteToken delete) {
+            return delete.id().equals(id);
+        } else if (command instanceof Command.ChangeToken changed) {
+            return changed.id().equals(id);
+        }
+        AccountChange change = ((Command.ChangeAccounts) command).change();
+        if (change instanceof AccountChange.PutUser put) {
+            return put.id().equals(id);
+        } else if (change instanceof AccountChange.DeleteUser delete) {
+            return delete.id().equals(id);
+        } else if (change instanceof AccountChange.PutRole put) {
+            return mayHaveRole(token, put.role().name());
+        }
+        return change instanceof AccountChange.DeleteRole delete && mayHaveRole(token, delete.name());
+    }
+
+    private static boolean mayHaveRole(@Nullable Token token, String role) {
+        AccountChange.Login login = token == null ? null : token.login();
+        return token == null || (login != null && login.roles().contains(role));
+    }
+}

@@ -1,0 +1,53 @@
+package io.trivet.server.raft.takeover;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.transport.ListenerProbe;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happened when one member was asked for its presence.
+ *
+ * @param presence null without one
+ * @param trouble why there is none; otherwise empty
+ */
+record RollCall(Result result, @Nullable Presence presence, String trouble) {
+
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    enum Result {
+        PRESENT,
+        /** It answers as a member, and its build knows no takeover. */
+        TOO_OLD,
+        /** A node runs there and cannot be asked, such as for a certificate. It may be part of a quorum. */
+        UNWILLING,
+        /** No node answers there, or one of another cluster. */
+        ABSENT
+    }
+
+    /** Asks again and again until the deadline, because a member that restarts refuses connections for a moment. Blocks meanwhile. */
+    static RollCall of(Address member, TakeoverCalls calls, Deadline deadline) throws InterruptedException {
+        CompletableFuture<Boolean> isMember = calls.isMember(member, deadline);
+        boolean runs = false;
+        while (true) {
+            Throwable failure;
+            try {
+                return new RollCall(
+                        Result.PRESENT, calls.tryPresence(member, deadline).get(), "");
+            } catch (ExecutionException e) {
+                failure = Objects.requireNonNull(e.getCause());
+            }
+            runs = !(failure instanceof TakeoverCalls.RefusedException)
+                    && (runs || ListenerProbe.answers(member.host(), member.port(), deadline));
+            if (deadline.remainingMillis() < 2 * PAUSE.toMillis()) {
+                Result result = isMember.join() ? Result.TOO_OLD : runs ? Result.UNWILLING : Result.ABSENT;
+                return new RollCall(result, null, String.valueOf(failure.getMessage()));
+            }
+            Thread.sleep(PAUSE.toMillis());
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.trivet.server.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.statemachine.command.DamagedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** This node leads two followers, and the election timeout is a second. */
+class DiskMonitorTest implements DiskMonitor.Cluster {
+
+    private static final Duration QUICK = Duration.ofMillis(2);
+    private static final Duration SLOW = Duration.ofMillis(500);
+
+    private final ManualScheduler clock = new ManualScheduler();
+    private final DiskHealth health = new DiskHealth(clock);
+    private final List<String> done = new ArrayList<>();
+    private final DiskMonitor monitor = new DiskMonitor(
+            clock, this, health, (message, cause) -> done.add("exit"), Duration.ofSeconds(1), Runnable::run);
+    private List<MemberView> followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
+    private boolean leads = true;
+
+    private static MemberView follower(String id, long applied, Duration syncTime) {
+        NodeConfig.Address address = NodeConfig.Address.parse(id + ":1");
+        return new MemberView(new NodeConfig.Member(id, address, address), false, status(applied, syncTime), 0);
+    }
+
+    private static MemberStatus status(long applied, Duration syncTime) {
+        return new MemberStatus(
+                Role.FOLLOWER, 1, "a", applied, applied, 0, "", 1, 1, "", Loading.NONE, Map.of(), "", syncTime);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return leads;
+    }
+
+    @Override
+    public long heldUpNanos() {
+        return 0;
+    }
+
+    @Override
+    public CompletableFuture<DiskMonitor.Voters> ask() {
+        return CompletableFuture.completedFuture(
+                new DiskMonitor.Voters(status(10, health.syncTime()), followers, followers.size(), 2));
+    }
+
+    @Override
+    public void handOver(MemberView to, Duration patience) {
+        done.add("to " + (to == null ? "any" : to.member().id()));
+        leads = false;
+    }
+
+    private void run(int seconds, Runnable twiceASecond) {
+        for (int i = 0; i < 2 * seconds; i++) {
+            clock.advance(Duration.ofMillis(500));
+            twiceASecond.run();
+            monitor.check();
+        }
+    }
+
+    private void syncSlowly(int seconds) {
+        run(seconds, () -> health.synced(SLOW.toNanos()));
+    }
+
+    @Test
+    void when_onlyTheLeadersSyncsAreSlow_then_itHandsOverOnceAMinute() {
+        syncSlowly(5);
+        assertEquals(List.of(), done);
+        syncSlowly(2);
+        assertEquals(List.of("to b"), done);
+
+        leads = true;
+        syncSlowly(55);
+        assertEquals(List.of("to b"), done);
+        syncSlowly(6);
+        assertEquals(List.of("to b", "to b"), done);
+    }
+
+    @Test
+    void when_noQuorumIsKnownToBeQuick_then_theLeaderStays() {
+        for (Duration other : List.of(SLOW, Duration.ZERO)) {
+            followers = List.of(follower("b", 10, QUICK), follower("c", 10, other));
+            syncSlowly(30);
+        }
+
+        assertEquals(List.of(), done);
+    }
+
+    @Test
+    void when_theLastSyncsWereSlowAndNoneFollows_then_theLeaderStays() {
+        syncSlowly(2);
+        run(30, () -> {});
+
+        assertEquals(List.of(), done);
+    }
+
+    @Test
+    void when_theStoreIsStuck_then_theLeaderHandsOverOnceAnotherIsAhead() {
+        health.apply().start();
+        run(10, () -> {});
+        assertEquals(List.of(), done, "the entry takes long on all of them");
+
+        followers = List.of(follower("b", 10, QUICK), follower("c", 11, QUICK));
+        run(2, () -> {});
+        assertEquals(List.of("to c"), done);
+    }
+
+    @Test
+    void when_theStoreIsStuckAndNoResponseArrives_then_theLeaderHandsOver() {
+        followers = List.of();
+        health.apply().start();
+        run(3, () -> {});
+
+        assertEquals(List.of("to any"), done);
+    }
+
+    @Test
+    void when_theDataIsDamaged_then_theNodeExitsOnlyWhenTheOthersAreAQuorum() {
+        followers = List.of(follower("b", 10, QUICK));
+        health.damaged(new DamagedException("a checksum differs", null));
+        run(10, () -> {});
+        assertEquals(List.of("to b"), done);
+
+        followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
+        run(1, () -> {});
+        assertEquals(List.of("to b", "exit"), done);
+    }
+}

@@ -1,0 +1,42 @@
+package io.trivet.server.raft.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.concurrent.ManualScheduler;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AppliedFileTest {
+
+    @TempDir
+    private Path raft;
+
+    @Test
+    void when_theFileIsMissingOrDamaged_then_itNamesNoEntry() throws Exception {
+        Path path = Files.createDirectory(raft.resolve("meta")).resolve("applied");
+        try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
+            assertEquals(new LogId(0, 0), file.read());
+
+            file.write(4, 2);
+            file.write(9, 3);
+            assertEquals(new LogId(9, 3), file.read());
+
+            byte[] bytes = Files.readAllBytes(path);
+            bytes[7] ^= 2;
+            Files.write(path, bytes);
+            assertEquals(new LogId(0, 0), file.read());
+        }
+    }
+
+    @Test
+    void when_theFileCannotBeWritten_then_theNodeGoesOn() {
+        try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
+            file.write(4, 2);
+
+            assertEquals(4, file.index());
+        }
+    }
+}
