@@ -102,10 +102,11 @@ function band(members, frame) {
     element('div', { class: `row ${name}` }, element('p', { class: 'label' }, label), members.map(cell))
   return element('div', null,
     row('names', pointed ? `At ${clock(pointed.time, true)}` : points.length ? `Latest, ${clock(points.at(-1).time, true)}` : '', member =>
-      element('h3', null, element('span', { class: `dot ${member.shortage ? 'bad' : MOODS[member.role]}` }), member.id)),
+      element('h3', null, element('span', { class: `dot ${member.shortage || member.fault ? 'bad' : MOODS[member.role]}` }), member.id)),
     row('heads', '', head),
     element('div', null, members.map(({ id, shortage }) =>
       shortage && element('p', { class: 'shortage' }, `${id} has no space for more data: ${shortage}.`))),
+    element('div', null, members.map(({ id, fault }) => fault && element('p', { class: 'shortage' }, `${id}: ${fault}.`))),
     points.length > 0 && [
       FIGURES.map(figure => {
         const top = topOf(figure, points)

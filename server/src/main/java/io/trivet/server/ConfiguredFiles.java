@@ -2,6 +2,8 @@ package io.trivet.server;
 
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.tls.TlsException;
+import io.trivet.server.tls.TlsFiles;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -26,6 +28,24 @@ public final class ConfiguredFiles {
                 String reason = Disk.reason(e) + (e instanceof AccessDeniedException ? remedy(user, token) : "");
                 throw unreadable("the user " + user + " cannot read the root token in " + token + ": " + reason, e);
             }
+        }
+    }
+
+    /** Why this process could not start a node with the files as they are now; empty when it could. */
+    static String obstacle(NodeConfig config) {
+        try {
+            check(config);
+            read("http.tls", config.http().tls());
+            read("raft.tls", config.raft().tls());
+            return "";
+        } catch (StartupException | TlsException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private static void read(String section, NodeConfig.@Nullable Tls tls) throws TlsException {
+        if (tls != null) {
+            TlsFiles.open(section, tls);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.trivet.server;
 
+import io.trivet.server.folder.DataFolderException;
+
 /**
  * The exit codes of the process, for scripts and service managers; docs/operations.md lists them. 3 is missing here:
  * the JVM itself ends with it when it is out of memory.
@@ -35,6 +37,11 @@ public enum ExitCode {
 
     ExitCode(int code) {
         this.code = code;
+    }
+
+    /** A service manager restarts a node after a failure of its disk, and not after a refusal. */
+    public static ExitCode of(DataFolderException failure) {
+        return failure.isOfDisk() ? STORAGE : DATA_FOLDER;
     }
 
     /** The exit code as a number. */

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import io.trivet.server.folder.DivergedException;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
@@ -28,21 +29,35 @@ public final class FatalExit implements FatalErrorHandler {
     /** The exit code, 0 until it is decided within this process. */
     private volatile int exitCode;
 
+    private final Runnable drainLog;
+
+    /** For a process whose threads write their own log lines. */
+    public FatalExit() {
+        this(() -> {});
+    }
+
+    /** @param drainLog waits until the last log lines are written */
+    public FatalExit(Runnable drainLog) {
+        this.drainLog = drainLog;
+    }
+
     @Override
     public void halt(String message, @Nullable Throwable cause) {
         if (!ending.compareAndSet(false, true)) {
             return;
         }
         int code = code(cause).code();
-        say(code, message, cause instanceof StoreException ? null : cause);
+        say(code, message, cause instanceof StoreException || cause instanceof DivergedException ? null : cause);
         Thread end = new Thread(() -> end(code), "trivet-end");
         end.setDaemon(true);
         end.start();
     }
 
-    /** A node that is too old for its data is not to be restarted: see the exit codes in docs/operations.md. */
+    /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/operations.md. */
     static ExitCode code(@Nullable Throwable storageFailure) {
-        return storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
+        return storageFailure instanceof NewerFormatException || storageFailure instanceof DivergedException
+                ? ExitCode.DATA_FOLDER
+                : ExitCode.STORAGE;
     }
 
     @Override
@@ -68,6 +83,7 @@ public final class FatalExit implements FatalErrorHandler {
             exitCode = cause instanceof OutOfMemoryError ? OUT_OF_MEMORY : ExitCode.INTERNAL.code();
             say(exitCode, cause.toString(), cause);
         }
+        drainLog.run();
         return exitCode;
     }
 
@@ -78,7 +94,7 @@ public final class FatalExit implements FatalErrorHandler {
     public void uncaught(Thread thread, Throwable cause) {
         if (cause instanceof OutOfMemoryError) {
             say(OUT_OF_MEMORY, cause.toString(), null);
-            Runtime.getRuntime().halt(OUT_OF_MEMORY);
+            halt(OUT_OF_MEMORY);
         }
         LOG.error("the thread {} has failed", thread.getName(), cause);
     }
@@ -93,11 +109,12 @@ public final class FatalExit implements FatalErrorHandler {
             return; // it did not start, and has logged why
         }
         int code = exitCode == 0 ? signal() : exitCode;
-        ShutdownWatchdog.after(LONGEST_STOP, code);
+        ShutdownWatchdog.after(LONGEST_STOP, code, this::halt);
         if (node != null) {
             node.close();
         }
         LOG.info("the node ends with exit code {}", code);
+        drainLog.run();
     }
 
     /**
@@ -118,12 +135,17 @@ public final class FatalExit implements FatalErrorHandler {
         LOG.error("the node ends with exit code {}: {}", code, message, cause);
     }
 
-    private static void end(int code) {
+    private void end(int code) {
         try {
             Thread.sleep(ANSWERS_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        halt(code);
+    }
+
+    private void halt(int code) {
+        drainLog.run();
         Runtime.getRuntime().halt(code);
     }
 }

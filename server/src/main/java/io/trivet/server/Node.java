@@ -7,6 +7,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataFolderException;
+import io.trivet.server.folder.DivergedException;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.audit.AuditLog;
@@ -14,7 +15,6 @@ import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.RaftService;
-import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.NotAdmittedException;
 import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -158,7 +158,7 @@ public final class Node implements AutoCloseable {
             cluster.announceStop();
             http.drain(DRAIN);
         });
-        BackupService backups = opened(startBackups(raft.log(), store, folder, metrics));
+        BackupService backups = opened(startBackups(raft, store, folder, metrics));
         warnIfOpen(store);
         retention.start();
         expiry.start();
@@ -178,7 +178,7 @@ public final class Node implements AutoCloseable {
         opened(raft::handOver); // the first thing that a stopping node does, while it still serves
         opened(() -> closing.set(true));
         LOG.info("{} has started", config.nodeId());
-        raft.takeovers().whenFollowed(() -> {
+        raft.takeovers().restartBy(() -> ConfiguredFiles.obstacle(config), () -> {
             ExecutorService thread = scheduler.pool("trivet-restart", 1);
             thread.execute(() -> restart(fatal));
             thread.shutdown();
@@ -246,7 +246,7 @@ public final class Node implements AutoCloseable {
         try {
             return DataFolder.open(config);
         } catch (DataFolderException e) {
-            throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
+            throw new StartupException(ExitCode.of(e), String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -300,10 +300,11 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private BackupService startBackups(ReplicatedLog log, Store store, DataFolder folder, Metrics metrics)
+    private BackupService startBackups(RaftService raft, Store store, DataFolder folder, Metrics metrics)
             throws StartupException {
         try {
-            return new BackupService(scheduler, log, store, folder.backup(), Version.current(), metrics);
+            return new BackupService(
+                    scheduler, raft.log(), store, folder.backup(), Version.current(), raft::damaged, metrics);
         } catch (StoreException e) {
             throw new StartupException(ExitCode.STORAGE, String.valueOf(e.getMessage()), e);
         }
@@ -324,7 +325,7 @@ public final class Node implements AutoCloseable {
                     scheduler, config, folder, store, Version.current(), fatal, waiting, metrics, clients, tls);
         } catch (RemovedException e) {
             throw new StartupException(ExitCode.REMOVED, String.valueOf(e.getMessage()), e);
-        } catch (NotAdmittedException e) {
+        } catch (NotAdmittedException | DivergedException e) {
             throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
         } catch (RuntimeException e) {
             // JRaft throws many kinds of exceptions; each means that its files or its address cannot be used.

@@ -50,13 +50,16 @@ final class ServingMonitor implements AutoCloseable {
         if (canServe != isServing) {
             isServing = canServe;
             serves.accept(canServe);
-            LOG.info(
-                    canServe
-                            ? "gRPC is served now"
-                            : "gRPC is not served now: this node is cut off from the others, and answers only serializable reads");
+            LOG.info("{}", canServe ? "gRPC is served now" : "gRPC is not served now: " + whyNot());
         }
         Duration untilOld = age == null ? Duration.ZERO : patience.minus(age);
         return isServing && untilOld.compareTo(INTERVAL) > 0 ? untilOld : INTERVAL;
+    }
+
+    private String whyNot() {
+        String hang = cluster.hang();
+        return (hang.isEmpty() ? "this node is cut off from the others, and" : hang + "; this node")
+                + " answers only serializable reads";
     }
 
     private boolean canServeWithoutLeader() {

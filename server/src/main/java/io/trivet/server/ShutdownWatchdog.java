@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import java.time.Duration;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,8 +15,9 @@ public final class ShutdownWatchdog {
      * Ends the process after some time if it is still running then. Returns at once.
      *
      * @param exitCode of the process in that case
+     * @param halt ends the process
      */
-    public static void after(Duration longest, int exitCode) {
+    public static void after(Duration longest, int exitCode, IntConsumer halt) {
         Thread thread = new Thread(
                 () -> {
                     try {
@@ -27,7 +29,7 @@ public final class ShutdownWatchdog {
                             "the stop took longer than {} ms and is cut short; the node ends with exit code {}",
                             longest.toMillis(),
                             exitCode);
-                    Runtime.getRuntime().halt(exitCode);
+                    halt.accept(exitCode);
                 },
                 "trivet-last-resort");
         thread.setDaemon(true);

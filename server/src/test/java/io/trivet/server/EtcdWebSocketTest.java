@@ -271,4 +271,53 @@ class EtcdWebSocketTest {
             }
         }
     }
+
+    @Test
+    void when_theHandshakeIsOfAnotherVersion_then_theResponseNamesThisOne() throws Exception {
+        RawHttp.Answer answer = RawHttp.exchange(
+                node.port(),
+                "GET " + WATCH + " HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: upgrade, close\r\n"
+                        + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 8\r\n\r\n");
+
+        assertEquals(426, answer.status());
+        assertEquals("13", answer.header("Sec-WebSocket-Version"));
+    }
+
+    @Test
+    void when_theRestOfAMessageDoesNotCome_then_theCallEnds_andAQuietOneGoesOn() throws Exception {
+        try (TestNode impatient = start("unfinished", "http.request_body_timeout=500ms", "limits.max_watches=10");
+                RawWebSocket quiet = watch(impatient, "k", AS_ROOT);
+                RawWebSocket slow = watch(impatient, "k", AS_ROOT);
+                RawHttp2 grpc = new RawHttp2(impatient.port())) {
+            slow.sendUnfinished(RawWebSocket.TEXT, 1_000);
+            grpc.post(1, "/etcdserverpb.Watch/Watch", "content-type", "application/grpc", "token", ROOT);
+            grpc.send(0, 0, 1, "\0\0\0\1\0half");
+
+            assertTrue(slow.next().text().endsWith("was not sent in time"));
+            while ((grpc.await(1, 1).flags() & 1) == 0) {
+                // until the trailers end the stream
+            }
+            put(impatient, "k", "still");
+            assertChange("still", quiet.message());
+        }
+    }
+
+    @Test
+    void when_unfinishedMessagesTakeTheMemory_then_theyAreCutOff_andWritesGoOn() throws Exception {
+        try (TestNode small = start("small", "limits.max_inflight_bytes=40KiB", "http.request_body_timeout=10m");
+                RawWebSocket one = watch(small, "k", AS_ROOT);
+                RawWebSocket other = watch(small, "k", AS_ROOT)) {
+            one.sendUnfinished(RawWebSocket.BINARY, 24_000);
+            other.sendUnfinished(RawWebSocket.TEXT, 24_000);
+
+            Eventually.holds(() -> RawHttp.exchange(small.port(), "GET /metrics HTTP/1.0\r\n\r\n")
+                    .text()
+                    .contains("\ntrivet_watches 1.0"));
+            Eventually.holds(
+                    () -> small.send("PUT", "/v1/kv/long", "x".repeat(30_000), "Authorization", "Bearer " + ROOT)
+                                    .statusCode()
+                            < 300);
+            awaitNoCall(small);
+        }
+    }
 }

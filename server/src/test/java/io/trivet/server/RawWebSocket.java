@@ -73,6 +73,13 @@ final class RawWebSocket implements AutoCloseable {
         socket.getOutputStream().write(frame.array(), 0, frame.position());
     }
 
+    /** Sends a frame of 126 bytes or more, but for its last byte. */
+    void sendUnfinished(int type, int length) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(length + 7);
+        frame.put((byte) (FINAL | type)).put((byte) (MASKED | 126)).putShort((short) length);
+        socket.getOutputStream().write(frame.array());
+    }
+
     Frame next() throws IOException {
         int first = in.readUnsignedByte();
         if ((first & FINAL) == 0) {

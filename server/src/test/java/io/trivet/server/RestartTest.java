@@ -159,8 +159,10 @@ class RestartTest {
     void when_folderIsAnothersOrNewerOrLostItsLog_then_nodeIsRefused() throws Exception {
         TestNode node = stoppedWithRecord();
         Path identity = node.config().dataDir().resolve("node.json");
-        String own = Files.readString(identity);
+        String checked = Files.readString(identity);
+        String own = checked.replaceAll(",\\s*\"crc32c\" : \"\\w+\"", ""); // as releases up to 0.5.0 write it
 
+        assertRefused(node, identity, checked.replace("solo", "sole"), "its checksum differs");
         assertRefused(node, identity, own.replace("solo", "node7"), "belongs to node node7");
         assertRefused(node, identity, own.replace("\"test\"", "\"other\""), "belongs to cluster other");
         assertRefused(node, identity, own.replaceAll("\"format\" : [0-9]+", "\"format\" : 99"), "newer version");

@@ -37,6 +37,11 @@ class ServingMonitorTest implements ClusterContact {
     }
 
     @Override
+    public String hang() {
+        return "";
+    }
+
+    @Override
     public Contact contact() {
         checks++;
         return contact;

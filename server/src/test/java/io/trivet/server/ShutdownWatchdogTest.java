@@ -43,7 +43,7 @@ class ShutdownWatchdogTest {
         }
 
         private static void stop() {
-            ShutdownWatchdog.after(Duration.ofMillis(100), EXIT_CODE);
+            ShutdownWatchdog.after(Duration.ofMillis(100), EXIT_CODE, Runtime.getRuntime()::halt);
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {

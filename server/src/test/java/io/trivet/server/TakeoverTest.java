@@ -300,7 +300,9 @@ class TakeoverTest extends ChangingCluster {
                     committedIndex,
                     1,
                     Duration.ZERO,
-                    1_000);
+                    1_000,
+                    0,
+                    Map.of());
             Formation formation = new Formation(NodeIdentity.random(), members, takeover);
             data.update(data.identity().admitted(formation).with(State.TAKING_OVER, NodeIdentity.EMPTY));
         }

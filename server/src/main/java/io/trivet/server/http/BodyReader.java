@@ -1,6 +1,7 @@
 package io.trivet.server.http;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
@@ -38,10 +39,9 @@ final class BodyReader {
     private final TransferMemory memory;
     private final Duration timeout;
 
-    /** @param timeout how long a client may take to send the body */
-    BodyReader(TransferMemory memory, Duration timeout) {
-        this.memory = memory;
-        this.timeout = timeout;
+    BodyReader(BodyLimits limits) {
+        this.memory = limits.memory();
+        this.timeout = limits.timeout();
     }
 
     /**

@@ -97,6 +97,9 @@ final class ClusterHandler {
         if (!status.shortage().isEmpty()) {
             node.put("shortage", status.shortage());
         }
+        if (!status.fault().isEmpty()) {
+            node.put("fault", status.fault());
+        }
         if (status.loading().totalBytes() > 0) {
             node.put("loaded_bytes", status.loading().loadedBytes())
                     .put("total_bytes", status.loading().totalBytes());

@@ -156,12 +156,10 @@ final class Dispatcher implements HttpHandler {
         try {
             HttpFraming.check(exchange);
             origins.check(exchange);
-            Response forBrowser = OriginPolicy.isPreflight(exchange)
-                    ? OriginPolicy.preflight(exchange)
-                    : PageHandler.redirect(exchange, path);
-            if (forBrowser != null) {
+            Response fixed = fixedResponse(exchange, path);
+            if (fixed != null) {
                 count(exchange, NO_ROUTE, method, begun);
-                sendAtOnce(exchange, forBrowser);
+                sendAtOnce(exchange, fixed);
                 return;
             }
             etcdCalls.begins(exchange, path);
@@ -201,6 +199,16 @@ final class Dispatcher implements HttpHandler {
                             },
                             exchange.getIoThread()));
         }
+    }
+
+    /** The response to a request that needs neither a route nor a token; null for all others. */
+    private @Nullable Response fixedResponse(HttpServerExchange exchange, String path) {
+        if (OriginPolicy.isPreflight(exchange)) {
+            return OriginPolicy.preflight(exchange);
+        } else if (WebSocketHandshake.isOfOtherVersion(exchange) && routes.webSocket(path) != null) {
+            return WebSocketHandshake.otherVersion();
+        }
+        return PageHandler.redirect(exchange, path);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.http.audit.RequestAudit;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.server.http.connection.Http2Upgrade;
 import io.trivet.server.http.connection.LastingAnswers;
@@ -53,6 +54,7 @@ public final class HttpServer {
     private final Scheduler scheduler;
     private final AcceptingChannel<StreamConnection> listener;
     private final Dispatcher dispatcher;
+    private final BodyLimits bodies;
     private final ClientConnections connections;
     private final LastingAnswers lasting;
     private final Authenticator authenticator;
@@ -66,6 +68,7 @@ public final class HttpServer {
             NodeConfig config,
             AcceptingChannel<StreamConnection> listener,
             Dispatcher dispatcher,
+            BodyLimits bodies,
             ClientConnections connections,
             LastingAnswers lasting,
             Authenticator authenticator,
@@ -75,6 +78,7 @@ public final class HttpServer {
         this.config = config;
         this.listener = listener;
         this.dispatcher = dispatcher;
+        this.bodies = bodies;
         this.connections = connections;
         this.lasting = lasting;
         this.authenticator = authenticator;
@@ -107,12 +111,13 @@ public final class HttpServer {
         ClientConnections connections = new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES);
         LastingAnswers lasting = new LastingAnswers(connections);
         RequestLoad load = new RequestLoad(scheduler, config);
+        BodyLimits bodies = new BodyLimits(new TransferMemory(scheduler, bytes), http.requestBodyTimeout());
         Dispatcher dispatcher = new Dispatcher(
                 scheduler,
                 config,
                 authenticator,
                 connections,
-                new BodyReader(new TransferMemory(scheduler, bytes), http.requestBodyTimeout()),
+                new BodyReader(bodies),
                 new Responder(
                         new AnswerLimits(scheduler, bytes, http.idleTimeout()),
                         new AnswerLimits(scheduler, Math.min(bytes, MAX_PART_BYTES), http.idleTimeout()),
@@ -130,7 +135,7 @@ public final class HttpServer {
             connections.closeIdle(threads.worker().getIoThread());
             listener.resumeAccepts();
             return new HttpServer(
-                    scheduler, config, listener, dispatcher, connections, lasting, authenticator, load, scrape);
+                    scheduler, config, listener, dispatcher, bodies, connections, lasting, authenticator, load, scrape);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -179,7 +184,7 @@ public final class HttpServer {
     public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
         List<Route> routes = new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, config));
-        routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), config));
+        routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), bodies, config));
         serve(routes);
     }
 

@@ -15,6 +15,7 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.TokenHandler;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.VersionCalls;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
@@ -190,11 +191,12 @@ final class Routes {
     }
 
     /** etcd's API, which has a description of its own. */
-    static List<Route> ofEtcd(Services services, Authenticator authenticator, CallMetrics metrics, NodeConfig config) {
+    static List<Route> ofEtcd(
+            Services services, Authenticator authenticator, CallMetrics metrics, BodyLimits bodies, NodeConfig config) {
         VersionCalls version = new VersionCalls(services.cluster());
         List<Route> routes = new ArrayList<>(
                 List.of(read("/version", Rule.OPEN, version::version), read("/health", Rule.OPEN, version::health)));
-        EtcdApi.methods(services, authenticator, metrics, config).forEach(method -> routes.add(route(method)));
+        EtcdApi.methods(services, authenticator, metrics, bodies, config).forEach(method -> routes.add(route(method)));
         return routes;
     }
 

@@ -28,7 +28,8 @@ final class TakeoverHandler {
 
     CompletableFuture<Response> plan(Request request) {
         request.expectToLast();
-        return cluster.planTakeover().thenApply(planned -> Response.json(200, Map.of(), planned(planned)));
+        return cluster.planTakeover(request.authorization().token())
+                .thenApply(planned -> Response.json(200, Map.of(), planned(planned)));
     }
 
     CompletableFuture<Response> takeOver(Request request) {
@@ -37,7 +38,8 @@ final class TakeoverHandler {
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
         request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
         request.expectToLast();
-        return cluster.takeOver(lost).thenApply(decided -> Response.json(200, Map.of(), decided(decided)));
+        return cluster.takeOver(lost, request.authorization().token())
+                .thenApply(decided -> Response.json(200, Map.of(), decided(decided)));
     }
 
     /** @param formation has come from a takeover */
@@ -56,6 +58,7 @@ final class TakeoverHandler {
                 .put("age_seconds", takeover.age().toMillis() / 1000.0);
         formation.members().stream().map(Member::id).forEach(json.putArray("members")::add);
         takeover.lost().forEach(json.putArray(LOST)::add);
+        takeover.reasons().forEach(json.putObject("lost_reasons")::put);
         return json;
     }
 }

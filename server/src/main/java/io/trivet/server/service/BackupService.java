@@ -9,6 +9,7 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ public final class BackupService implements AutoCloseable {
     private final Store store;
     private final Path folder;
     private final String version;
+    private final Consumer<DamagedException> damaged;
     private final BackupMetrics metrics;
     private final ExecutorService thread;
     private final AtomicBoolean inProgress = new AtomicBoolean();
@@ -50,10 +53,18 @@ public final class BackupService implements AutoCloseable {
      *
      * @param folder for checkpoints only; must be on the store's file system
      * @param version of this software, written into backups
+     * @param damaged receives what a backup finds to be damaged in the store
      * @throws StoreException when the folder cannot be emptied
      */
     public BackupService(
-            Scheduler scheduler, ReplicatedLog log, Store store, Path folder, String version, Metrics metrics) {
+            Scheduler scheduler,
+            ReplicatedLog log,
+            Store store,
+            Path folder,
+            String version,
+            Consumer<DamagedException> damaged,
+            Metrics metrics) {
+        this.damaged = damaged;
         this.scheduler = scheduler;
         this.log = log;
         this.store = store;
@@ -95,8 +106,10 @@ public final class BackupService implements AutoCloseable {
         try {
             makeFolder();
             Path checkpoint = folder.resolve("checkpoint");
+            long applied = store.appliedIndex();
             store.checkpoint(checkpoint);
             CheckpointManifest manifest = CheckpointManifest.write(checkpoint, version, Instant.now());
+            manifest.requireIndex(applied);
             return new Backup(
                     manifest,
                     checkpoint,
@@ -105,7 +118,10 @@ public final class BackupService implements AutoCloseable {
                     this::ended);
         } catch (StoreException e) {
             empty();
-            LOG.error("a backup could not be made: {}", e.getMessage(), e);
+            LOG.error("a backup could not be made: {}", e.getMessage());
+            if (e instanceof DamagedException damage) {
+                damaged.accept(damage);
+            }
             throw new FailureException(
                     new Failure.Failed("backup_failed", "a backup could not be made: " + e.getMessage()));
         }

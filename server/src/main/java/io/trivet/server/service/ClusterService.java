@@ -14,12 +14,14 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the cluster and of this node, and changes of the members and the leader. Thread-safe; no method blocks.
@@ -144,13 +146,13 @@ public final class ClusterService {
     }
 
     /** See {@link Takeovers#plan}. */
-    public CompletableFuture<Formation> planTakeover() {
-        return onWorker(takeovers.plan());
+    public CompletableFuture<Formation> planTakeover(@Nullable TokenVersion token) {
+        return onWorker(takeovers.plan(token));
     }
 
     /** See {@link Takeovers#takeOver}. */
-    public CompletableFuture<Formation> takeOver(Set<String> lost) {
-        return onWorker(takeovers.takeOver(lost));
+    public CompletableFuture<Formation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
+        return onWorker(takeovers.takeOver(lost, token));
     }
 
     /** The cluster's futures complete on threads that must not be blocked. */
@@ -175,6 +177,10 @@ public final class ClusterService {
         Duration allowed = config.raft().maxStalenessForReadiness();
         if (staleness != null && staleness.compareTo(allowed) <= 0) {
             return new Health(true, "ready");
+        }
+        String fault = own().fault();
+        if (!fault.isEmpty()) {
+            return new Health(false, "not ready: " + fault);
         }
         String leader = cluster.leader();
         if (leader == null) {

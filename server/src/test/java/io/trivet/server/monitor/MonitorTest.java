@@ -108,7 +108,20 @@ class MonitorTest {
                     isDown
                             ? MemberStatus.UNREACHABLE
                             : new MemberStatus(
-                                    role, term, leader, 1, 1, 1, "", level, level, shortage, Loading.NONE, behind),
+                                    role,
+                                    term,
+                                    leader,
+                                    1,
+                                    1,
+                                    1,
+                                    "",
+                                    level,
+                                    level,
+                                    shortage,
+                                    Loading.NONE,
+                                    behind,
+                                    "",
+                                    Duration.ZERO),
                     lag);
         }
 

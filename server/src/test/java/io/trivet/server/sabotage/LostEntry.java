@@ -1,6 +1,6 @@
 package io.trivet.server.sabotage;
 
-import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
@@ -16,18 +16,18 @@ public final class LostEntry {
 
     private LostEntry() {}
 
-    @Advice.OnMethodExit
-    static void beforeReplay(@Advice.Return Node jraft, @Advice.Argument(0) Store store) {
-        skip(jraft, store);
+    @Advice.OnMethodEnter
+    static void beforeReplay(@Advice.Argument(1) LogId committed, @Advice.Argument(2) Store store) {
+        skip(committed, store);
     }
 
     /** Counts entries of the log as applied that the store has never seen. */
-    public static void skip(Node jraft, Store store) {
-        long last = jraft.getLastLogIndex();
+    public static void skip(LogId committed, Store store) {
+        long last = committed.getIndex();
         if (last > store.appliedIndex()) {
             byte[] nothing = ProposalCodec.encode(new Proposal(0, new Command.Compact(0)));
             long skipped = Math.min(last, store.appliedIndex() + ENTRIES);
-            store.apply(List.of(new Entry(skipped, Math.max(1, store.appliedTerm()), ByteBuffer.wrap(nothing))));
+            store.apply(List.of(new Entry(skipped, committed.getTerm(), ByteBuffer.wrap(nothing))));
         }
     }
 }

@@ -21,7 +21,7 @@ enum Sabotage {
             AppliedTwice.class,
             "io.trivet.statemachine.storage.Meta",
             named("open").and(takesArguments(2))),
-    LOST_ENTRY(LostEntry.class, "io.trivet.server.raft.JRaftGroup", named("start")),
+    LOST_ENTRY(LostEntry.class, "io.trivet.server.raft.OfflineLog", named("recover")),
     UNSYNCED_LOG(UnsyncedLog.class, "io.trivet.server.log.Segment", named("sync")),
     SNAPSHOT_MISSES_WRITES(
             SnapshotMissesWrites.class,

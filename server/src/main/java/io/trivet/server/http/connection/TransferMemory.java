@@ -122,6 +122,13 @@ public final class TransferMemory {
             }
         }
 
+        /** Whether it was given back, or cut off. */
+        boolean isGivenBack() {
+            synchronized (TransferMemory.this) {
+                return isFreed;
+            }
+        }
+
         /** Gives the memory back, if that was not done before. */
         public void giveBack() {
             synchronized (TransferMemory.this) {

@@ -5,6 +5,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
@@ -48,13 +49,14 @@ public final class EtcdApi {
     private EtcdApi() {}
 
     public static List<EtcdMethod> methods(
-            Services services, Authenticator authenticator, CallMetrics metrics, NodeConfig config) {
+            Services services, Authenticator authenticator, CallMetrics metrics, BodyLimits bodies, NodeConfig config) {
         ClusterService cluster = services.cluster();
         EtcdWrites writes = new EtcdWrites(new ClientWrites(services.keys(), services.leases()), cluster);
         AnswerHeaders headers = new AnswerHeaders(cluster);
         EtcdMethods methods = new EtcdMethods(
                 new AnswerLimits(
                         services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()),
+                bodies,
                 metrics);
         new KvCalls(services, writes, headers, config).addTo(methods, config.limits());
         new WatchCalls(services, headers, config.raft().maxStalenessForEtcdWatches()).addTo(methods, config.limits());

@@ -1,14 +1,16 @@
 package io.trivet.server.http.websocket;
 
+import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.Methods;
 import io.undertow.websockets.core.WebSocketChannel;
 import io.undertow.websockets.core.protocol.Handshake;
 import io.undertow.websockets.core.protocol.version13.Hybi13Handshake;
 import io.undertow.websockets.spi.AsyncWebSocketHttpServerExchange;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,19 +20,41 @@ public final class WebSocketHandshake {
     /** A browser can set no header of a handshake but the list of subprotocols. So it names this one, and its token as the next. */
     private static final String BEARER = "Bearer";
 
+    private static final String VERSION = "13";
     private static final Handshake UNDERTOW = new Hybi13Handshake(Set.of(BEARER), false);
 
     private WebSocketHandshake() {}
 
     /** Whether a request is a handshake. */
     public static boolean isAsked(HttpServerExchange exchange) {
-        HeaderMap headers = exchange.getRequestHeaders();
+        return isOfAnyVersion(exchange)
+                && hasVersion(exchange)
+                && exchange.getRequestHeaders().contains(Headers.SEC_WEB_SOCKET_KEY);
+    }
+
+    /** Whether it is one of another version, or of none. */
+    public static boolean isOfOtherVersion(HttpServerExchange exchange) {
+        return isOfAnyVersion(exchange) && !hasVersion(exchange);
+    }
+
+    private static boolean isOfAnyVersion(HttpServerExchange exchange) {
         return exchange.getRequestMethod().equals(Methods.GET)
-                && "websocket".equalsIgnoreCase(headers.getFirst(Headers.UPGRADE))
-                && "13".equals(headers.getFirst(Headers.SEC_WEB_SOCKET_VERSION))
-                && headers.contains(Headers.SEC_WEB_SOCKET_KEY)
+                && "websocket".equalsIgnoreCase(exchange.getRequestHeaders().getFirst(Headers.UPGRADE))
                 && exchange.isHttp11()
                 && exchange.isRequestComplete();
+    }
+
+    private static boolean hasVersion(HttpServerExchange exchange) {
+        return VERSION.equals(exchange.getRequestHeaders().getFirst(Headers.SEC_WEB_SOCKET_VERSION));
+    }
+
+    /** Names the version that this node speaks, so that the client can ask again (RFC 6455, 4.4). */
+    public static Response otherVersion() {
+        return new Response(
+                426,
+                Map.of(Headers.SEC_WEB_SOCKET_VERSION_STRING, VERSION, Headers.UPGRADE_STRING, "websocket"),
+                "text/plain; charset=utf-8",
+                ("this node speaks version " + VERSION + " of WebSocket\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** The token among the subprotocols of a request; null without one. */

@@ -1,24 +1,44 @@
 package io.trivet.server.http.websocket;
 
-import io.undertow.websockets.core.AbstractReceiveListener;
-import io.undertow.websockets.core.BufferedBinaryMessage;
-import io.undertow.websockets.core.BufferedTextMessage;
+import io.trivet.server.http.connection.BodyLimits;
+import io.trivet.server.http.connection.UnfinishedMessage;
 import io.undertow.websockets.core.CloseMessage;
+import io.undertow.websockets.core.StreamSourceFrameChannel;
 import io.undertow.websockets.core.WebSocketCallback;
 import io.undertow.websockets.core.WebSocketChannel;
+import io.undertow.websockets.core.WebSocketFrameType;
 import io.undertow.websockets.core.WebSockets;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.xnio.Buffers;
+import org.xnio.ChannelListener;
 import org.xnio.IoUtils;
 
-/** Reads what the client of a WebSocket sends: messages of a limited size, text or binary, and pings. Runs on the connection's I/O thread. */
-final class WebSocketReceiver extends AbstractReceiveListener implements WebSocketCallback<Void> {
+/**
+ * Reads what the client of a WebSocket sends: messages of a limited size, text or binary, and pings. Undertow's own listener would keep an
+ * unfinished message for ever, and in buffers that no limit counts. Runs on the connection's I/O thread.
+ */
+final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebSocketCallback<Void> {
+
+    /** What an unfinished message counts at least, for what Undertow keeps of it. */
+    private static final int FIRST_BYTES = 1 << 10;
+
+    /** Close codes; RFC 6455, 7.4.1, and IANA's registry. */
+    private static final int POLICY_VIOLATION = 1008;
+
+    private static final int TRY_AGAIN_LATER = 1013;
+
     private final int maxBytes;
+    private final BodyLimits limits;
     private final Consumer<ByteBuffer> received;
     private final Runnable closing;
+
+    /** A message, and a ping between its frames. */
+    private final Set<Reception> unfinished = new HashSet<>();
 
     private boolean isAnsweringPing;
 
@@ -26,46 +46,46 @@ final class WebSocketReceiver extends AbstractReceiveListener implements WebSock
     private @Nullable ByteBuffer ping;
 
     /** @param closing runs when the client sends nothing more */
-    WebSocketReceiver(int maxBytes, Consumer<ByteBuffer> received, Runnable closing) {
+    WebSocketReceiver(int maxBytes, BodyLimits limits, Consumer<ByteBuffer> received, Runnable closing) {
         this.maxBytes = maxBytes;
+        this.limits = limits;
         this.received = received;
         this.closing = closing;
     }
 
+    /** A message begins. Undertow also makes up a close frame when the connection ends without one. */
     @Override
-    protected long getMaxTextBufferSize() {
-        return maxBytes;
-    }
-
-    @Override
-    protected long getMaxBinaryBufferSize() {
-        return maxBytes;
-    }
-
-    @Override
-    protected void onFullTextMessage(WebSocketChannel channel, BufferedTextMessage message) {
-        received.accept(ByteBuffer.wrap(message.getData().getBytes(StandardCharsets.UTF_8)));
-    }
-
-    @Override
-    protected void onFullBinaryMessage(WebSocketChannel channel, BufferedBinaryMessage message) {
-        received.accept(bytes(message));
-    }
-
-    @SuppressWarnings("deprecation") // Undertow has no other type for the buffers of a message
-    private static ByteBuffer bytes(BufferedBinaryMessage message) {
-        try (var buffers = message.getData()) {
-            ByteBuffer[] parts = buffers.getResource();
-            ByteBuffer copy = ByteBuffer.allocate((int) Buffers.remaining(parts));
-            Buffers.copy(copy, parts, 0, parts.length);
-            return copy.flip();
+    public void handleEvent(WebSocketChannel channel) {
+        try {
+            StreamSourceFrameChannel message = channel.receive();
+            if (message != null) {
+                new Reception(channel).handleEvent(message);
+            }
+        } catch (IOException e) {
+            IoUtils.safeClose(channel);
         }
     }
 
-    @Override
-    protected void onFullPingMessage(WebSocketChannel channel, BufferedBinaryMessage message) {
-        ping = bytes(message);
-        answerPing(channel);
+    /** The connection has ended. */
+    void close() {
+        List.copyOf(unfinished).forEach(Reception::end);
+    }
+
+    private void handle(WebSocketChannel channel, WebSocketFrameType type, ByteBuffer payload) {
+        switch (type) {
+            case TEXT, BINARY -> received.accept(payload);
+            case PING -> {
+                ping = payload;
+                answerPing(channel);
+            }
+            case CLOSE -> {
+                closing.run();
+                if (!channel.isCloseFrameSent()) {
+                    WebSockets.sendClose(new CloseMessage(payload), channel, null);
+                }
+            }
+            default -> {}
+        }
     }
 
     private void answerPing(WebSocketChannel channel) {
@@ -89,9 +109,69 @@ final class WebSocketReceiver extends AbstractReceiveListener implements WebSock
         IoUtils.safeClose(channel);
     }
 
-    /** Undertow also calls this when the connection ends without a word. */
-    @Override
-    protected void onCloseMessage(CloseMessage message, WebSocketChannel channel) {
-        closing.run();
+    /** Reads one message, as it comes. */
+    private final class Reception implements ChannelListener<StreamSourceFrameChannel> {
+
+        private final WebSocketChannel channel;
+        private final UnfinishedMessage counted;
+        private @Nullable ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES);
+
+        Reception(WebSocketChannel channel) {
+            this.channel = channel;
+            this.counted = new UnfinishedMessage(limits, channel.getIoThread(), this::refuse);
+        }
+
+        @Override
+        public void handleEvent(StreamSourceFrameChannel message) {
+            try {
+                while (bytes != null && read(message, bytes)) {
+                    // until there is nothing more
+                }
+            } catch (IOException e) {
+                end();
+                IoUtils.safeClose(channel);
+            }
+        }
+
+        /** Returns whether there may be more to read at once. */
+        private boolean read(StreamSourceFrameChannel message, ByteBuffer into) throws IOException {
+            int count = message.read(into);
+            if (into.position() > maxBytes) {
+                refuse(CloseMessage.MSG_TOO_BIG, "a message has at most " + maxBytes + " bytes");
+            } else if (count < 0) {
+                end();
+                message.suspendReads();
+                handle(channel, message.getType(), into.flip());
+            } else if (!into.hasRemaining()) {
+                bytes = ByteBuffer.allocate(Math.min(2 * into.capacity(), maxBytes + 1))
+                        .put(into.flip());
+            } else if (count == 0) {
+                unfinished.add(this);
+                message.getReadSetter().set(this);
+                message.resumeReads();
+                counted.holds(into.capacity());
+            }
+            return count > 0;
+        }
+
+        private void refuse(UnfinishedMessage.Refusal why) {
+            switch (why) {
+                case LATE -> refuse(POLICY_VIOLATION, "the rest of the message was not sent in time");
+                case NO_MEMORY -> refuse(TRY_AGAIN_LATER, "too many bytes of messages are under way on this node");
+            }
+        }
+
+        /** The connection is closed at once, or Undertow would queue what the client goes on to send. */
+        private void refuse(int code, String reason) {
+            end();
+            WebSockets.sendClose(code, reason, channel, null);
+            IoUtils.safeClose(channel);
+        }
+
+        private void end() {
+            bytes = null;
+            counted.finished();
+            unfinished.remove(this);
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.trivet.server.http.websocket;
 
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.Sender;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.RequestEnd;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.websockets.core.WebSocketCallback;
@@ -42,11 +43,12 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
     public WebSocketSender(
             HttpServerExchange exchange,
             AnswerLimits limits,
+            BodyLimits bodies,
             Source source,
             int maxBytes,
             Consumer<ByteBuffer> received) {
         super(exchange, limits, source);
-        this.receiver = new WebSocketReceiver(maxBytes, received, () -> cutOffAfter(FAREWELL));
+        this.receiver = new WebSocketReceiver(maxBytes, bodies, received, () -> cutOffAfter(FAREWELL));
     }
 
     @Override
@@ -101,6 +103,7 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
 
     private void close() {
         isClosed = true;
+        receiver.close();
         giveBack();
         source.closed();
     }

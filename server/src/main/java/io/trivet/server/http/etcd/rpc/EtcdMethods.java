@@ -8,6 +8,7 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.StatusRequest;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
@@ -57,11 +58,16 @@ public final class EtcdMethods {
     public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
 
     private final AnswerLimits streams;
+    private final BodyLimits bodies;
     private final CallMetrics metrics;
     private final List<EtcdMethod> all = new ArrayList<>();
 
-    /** @param streams for calls that last */
-    public EtcdMethods(AnswerLimits streams, CallMetrics metrics) {
+    /**
+     * @param streams for calls that last
+     * @param bodies for their clients' messages
+     */
+    public EtcdMethods(AnswerLimits streams, BodyLimits bodies, CallMetrics metrics) {
+        this.bodies = bodies;
         this.streams = streams;
         this.metrics = metrics;
     }
@@ -156,7 +162,7 @@ public final class EtcdMethods {
                     200,
                     Json.MEDIA_TYPE,
                     exchange -> MessageStream.start(
-                            exchange, request.body(), format, streams, stream -> call.apply(request, stream)));
+                            exchange, request.body(), format, streams, bodies, stream -> call.apply(request, stream)));
         });
         addWebSocket(signature, request -> {
             StreamFormat<Q> format = new GatewayStreamFormat<>(prototype);
@@ -167,7 +173,7 @@ public final class EtcdMethods {
                     101,
                     null,
                     exchange -> MessageStream.startWebSocket(
-                            exchange, maxBytes, format, streams, stream -> call.apply(request, stream)));
+                            exchange, maxBytes, format, streams, bodies, stream -> call.apply(request, stream)));
         });
         addGrpc(signature, 0, request -> {
             if (request.isLeaderless()) { // a watch would stay here, and hear nothing
@@ -181,7 +187,7 @@ public final class EtcdMethods {
                     200,
                     GrpcMessages.MEDIA_TYPE,
                     exchange -> MessageStream.start(
-                            exchange, null, format, streams, stream -> call.apply(request, stream)));
+                            exchange, null, format, streams, bodies, stream -> call.apply(request, stream)));
         });
     }
 

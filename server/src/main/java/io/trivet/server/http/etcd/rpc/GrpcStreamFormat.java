@@ -56,10 +56,20 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
             }
             ByteBuffer bytes = ByteBuffer.wrap(message, 0, length);
             whole.add(GrpcMessages.decode(header.get(0) != 0, bytes, prototype, encoding, maxBytes));
-            header.clear();
-            message = NOTHING;
-            received = 0;
+            discard();
         }
+    }
+
+    @Override
+    public int unfinishedBytes() {
+        return header.position() == 0 ? -1 : message.length;
+    }
+
+    @Override
+    public void discard() {
+        header.clear();
+        message = NOTHING;
+        received = 0;
     }
 
     private void take(ByteBuffer from, int length) {

@@ -5,13 +5,18 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.MessageSender;
 import io.trivet.server.http.answer.Sender;
+import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.LastingAnswers;
+import io.trivet.server.http.connection.UnfinishedMessage;
+import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.websocket.WebSocketSender;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +39,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
 
     private final HttpServerExchange exchange;
     private final StreamFormat<Q> format;
+    private final UnfinishedMessage unfinished;
     private final Sender sender;
     private final StreamedCall<Q> call;
 
@@ -44,10 +50,12 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     private MessageStream(
             HttpServerExchange exchange,
             StreamFormat<Q> format,
+            BodyLimits bodies,
             Function<MessageStream<Q>, Sender> sender,
             Function<MessageStream<Q>, StreamedCall<Q>> call) {
         this.exchange = exchange;
         this.format = format;
+        this.unfinished = new UnfinishedMessage(bodies, exchange.getIoThread(), this::refuse);
         this.sender = sender.apply(this);
         this.call = call.apply(this);
     }
@@ -63,9 +71,10 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             byte @Nullable [] body,
             StreamFormat<Q> format,
             AnswerLimits limits,
+            BodyLimits bodies,
             Function<MessageStream<Q>, StreamedCall<Q>> call) {
-        MessageStream<Q> stream =
-                new MessageStream<>(exchange, format, source -> new MessageSender(exchange, limits, source), call);
+        MessageStream<Q> stream = new MessageStream<>(
+                exchange, format, bodies, source -> new MessageSender(exchange, limits, source), call);
         if (body == null) {
             StreamSourceChannel source = exchange.getRequestChannel();
             stream.start();
@@ -86,11 +95,13 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             int maxBytes,
             StreamFormat<Q> format,
             AnswerLimits limits,
+            BodyLimits bodies,
             Function<MessageStream<Q>, StreamedCall<Q>> call) {
         new MessageStream<>(
                         exchange,
                         format,
-                        stream -> new WebSocketSender(exchange, limits, stream, maxBytes, stream::receive),
+                        bodies,
+                        stream -> new WebSocketSender(exchange, limits, bodies, stream, maxBytes, stream::receive),
                         call)
                 .start();
     }
@@ -161,7 +172,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
                 } else if (count == 0) {
                     return;
                 } else if (status == null) {
-                    format.decode(buffer.flip()).forEach(call::received);
+                    decode(buffer.flip());
                 }
             }
         } catch (IOException e) {
@@ -170,6 +181,30 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         } catch (RuntimeException e) {
             end(EtcdErrors.status(e, true));
         }
+    }
+
+    private void decode(ByteBuffer received) {
+        List<Q> whole = format.decode(received);
+        if (!whole.isEmpty()) {
+            unfinished.finished();
+        }
+        whole.forEach(call::received);
+        if (format.unfinishedBytes() >= 0) {
+            unfinished.holds(format.unfinishedBytes());
+        }
+    }
+
+    /** The status is set at once, so that nothing more is decoded. */
+    private void refuse(UnfinishedMessage.Refusal why) {
+        format.discard();
+        if (status == null) {
+            ProblemException problem = switch (why) {
+                case LATE -> ErrorAnswers.bodyTimeout();
+                case NO_MEMORY -> ErrorAnswers.overloaded("too many bytes of messages are under way on this node");
+            };
+            status = EtcdErrors.status(problem, true);
+        }
+        wake();
     }
 
     /** Takes a message of a WebSocket. */
@@ -210,6 +245,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     @Override
     public void closed() {
         isClosed = true;
+        unfinished.finished();
         call.closed();
     }
 }

@@ -15,6 +15,14 @@ interface StreamFormat<Q extends Message> {
     /** Takes what the client has sent, and returns the messages that are whole now. */
     List<Q> decode(ByteBuffer received);
 
+    /** How much memory the message takes of which only a part was received; negative when there is none. */
+    default int unfinishedBytes() {
+        return -1;
+    }
+
+    /** Forgets that message. */
+    default void discard() {}
+
     byte[] encode(Message message);
 
     /** The end of the call: bytes behind the last message, or none where the exchange carries the status otherwise. */
