@@ -3,8 +3,10 @@ package io.trivet.server.backup;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
+import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.storage.TableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,17 +29,30 @@ public final class ExtractedBackup implements AutoCloseable {
     }
 
     /**
-     * Verifies every digest of a backup, and opens its store.
+     * Verifies every digest of a backup and the checksums in its files, and opens its store.
      *
      * @param temporary an existing folder, in which the temporary one is made
      * @param progress receives how many bytes of the file are verified so far, on the calling thread
      */
     public static ExtractedBackup open(Path file, Path temporary, LongConsumer progress) throws BackupException {
         BackupFile backup = Verification.digests(file, progress);
-        Path folder = makeFolder(temporary);
+        return open(file, backup, makeFolder(temporary));
+    }
+
+    /**
+     * The same for a file whose digests are verified.
+     *
+     * @param folder the temporary one; what an interrupted process has left there is deleted
+     */
+    static ExtractedBackup open(Path file, BackupFile backup, Path folder) throws BackupException {
+        Path extracted = folder.resolve("store");
         try {
-            Path extracted = folder.resolve("store");
             extract(file, extracted);
+            for (Part part : backup.manifest().parts()) {
+                if (TableFiles.isOne(extracted.resolve(part.name()))) {
+                    TableFiles.verify(extracted.resolve(part.name()));
+                }
+            }
             return new ExtractedBackup(
                     backup, folder, Store.open(extracted, backup.manifest().clusterId(), StoppedNode.STORE));
         } catch (StoreException e) {
@@ -65,7 +80,11 @@ public final class ExtractedBackup implements AutoCloseable {
 
     private static void extract(Path file, Path folder) throws BackupException {
         try {
+            Disk.deleteTree(Disk.parent(folder));
+            Disk.makeFolders(Disk.parent(folder));
             BackupFile.extract(file, folder, bytes -> {});
+        } catch (IOException e) {
+            throw new BackupException(Kind.DISK, "cannot make " + Disk.parent(folder) + ": " + Disk.reason(e), e);
         } catch (StoreException e) {
             throw new BackupException(Kind.DISK, String.valueOf(e.getMessage()), e);
         }

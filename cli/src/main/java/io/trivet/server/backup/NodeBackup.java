@@ -47,6 +47,11 @@ public final class NodeBackup implements Source {
         return Kind.NODE;
     }
 
+    @Override
+    public String toString() {
+        return node.toString();
+    }
+
     /** Knows whether it was the stream that failed, and not the node. */
     private static final class Watched extends FilterOutputStream {
         private volatile @Nullable IOException failure;

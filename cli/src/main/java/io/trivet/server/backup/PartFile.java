@@ -74,6 +74,7 @@ final class PartFile implements AutoCloseable {
             if (!isFree(left)) {
                 return false;
             }
+            Disk.deleteTree(work(path));
             Files.deleteIfExists(path);
         } catch (NoSuchFileException e) {
             LOG.debug("{} has just got its name", path);
@@ -96,12 +97,30 @@ final class PartFile implements AutoCloseable {
             source.writeTo(out);
             out.flush();
             channel.force(true);
-            return BackupFile.verify(path, verified);
+            BackupFile backup = BackupFile.verify(path, verified);
+            requireSound(source, backup);
+            return backup;
         } catch (IOException e) {
             throw cannotWrite(path, e);
         } catch (StoreException e) {
             throw new BackupException(source.blame(), "what came is no backup: " + e.getMessage(), e);
         }
+    }
+
+    private void requireSound(Source source, BackupFile backup) throws BackupException {
+        try {
+            Verification.requireSound(path, backup, work(path));
+        } catch (BackupException e) {
+            throw e.kind() == Kind.NOT_A_BACKUP
+                    ? new BackupException(
+                            source.blame(), "the backup of " + source + " is refused: " + e.getMessage(), e)
+                    : e;
+        }
+    }
+
+    /** Where the store of a part is extracted, to be verified. */
+    private static Path work(Path part) {
+        return part.resolveSibling(part.getFileName() + ".store");
     }
 
     /** Gives the backup its name. A file that has it is replaced. */

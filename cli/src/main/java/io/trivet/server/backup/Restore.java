@@ -135,11 +135,16 @@ public final class Restore {
                     used = revision(old);
                     requireNewRevisions(used, backup.manifest().revision());
                     requireSpace(backup.manifest().partBytes());
+                    requireSound(file, backup);
                     aside = setAside(old);
+                } else {
+                    clear(old);
+                    requireSound(file, backup);
                 }
             }
         } else {
             requireSpace(backup.manifest().partBytes());
+            requireSound(file, backup);
         }
         observer.done(Step.MOVED_ASIDE);
         int tokens = fill(file, backup.digest(), origin);
@@ -147,6 +152,34 @@ public final class Restore {
             give(owner.get());
         }
         return new Result(backup, revision, used, tokens, false, aside);
+    }
+
+    /** On the data folder's disk, which has space for the store. */
+    private void requireSound(Path file, BackupFile backup) throws BackupException {
+        Verification.requireSound(file, backup, work());
+    }
+
+    /** A hidden name, which is no part of a node. */
+    private Path work() {
+        return existing().resolve(".trivet-restore-" + root.getFileName());
+    }
+
+    /** The data folder, or else the nearest one above it that exists. */
+    private Path existing() {
+        Path existing = root;
+        while (!Files.exists(existing)) {
+            existing = Disk.parent(existing);
+        }
+        return existing;
+    }
+
+    /** What an interrupted restore has left is of no use, and takes the space. */
+    private void clear(DataFolder interrupted) throws BackupException {
+        try {
+            interrupted.clear();
+        } catch (IOException e) {
+            throw new BackupException(Kind.DISK, "cannot empty " + root + ": " + Disk.reason(e), e);
+        }
     }
 
     /** Or the node could not use what root has restored. */
@@ -214,10 +247,18 @@ public final class Restore {
     }
 
     /** No client has seen those of a node that was restored and never ran. */
-    private static long revision(DataFolder old) {
+    private long revision(DataFolder old) {
         if (old.identity().state() == State.NEW) {
             return 0;
         }
+        try {
+            return new StoppedNode(root, work(), version).revision(old);
+        } catch (BackupException e) { // its log may be why there is a restore
+            return storedRevision(old);
+        }
+    }
+
+    private static long storedRevision(DataFolder old) {
         try (Database database = Database.openToRead(old.store(), StoppedNode.STORE)) {
             return Meta.open(database).revision();
         } catch (StoreException e) { // it may be why there is a restore
@@ -227,11 +268,8 @@ public final class Restore {
 
     private void requireSpace(long bytes) throws BackupException {
         try {
-            Path existing = root;
-            while (!Files.exists(existing)) {
-                existing = Disk.parent(existing);
-            }
-            long usable = Files.getFileStore(existing).getUsableSpace();
+            Disk.deleteTree(work()); // of a restore that was interrupted
+            long usable = Files.getFileStore(existing()).getUsableSpace();
             if (usable < bytes) {
                 throw new BackupException(
                         Kind.DISK,

@@ -3,7 +3,7 @@ package io.trivet.server.backup;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Where a backup comes from. */
+/** Where a backup comes from. Its {@code toString} names that for the operator. */
 public interface Source {
     /**
      * Writes a whole backup file. Blocks.

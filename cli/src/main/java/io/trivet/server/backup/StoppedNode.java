@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,19 +78,39 @@ public final class StoppedNode implements Source {
         }
     }
 
+    @Override
+    public String toString() {
+        return dataDir.toString();
+    }
+
     private Path prepare(DataFolder folder) throws BackupException {
+        Path checkpoint = work.resolve("checkpoint");
+        replayed(folder, store -> {
+            store.checkpoint(checkpoint);
+            return CheckpointManifest.write(checkpoint, version, Instant.now());
+        });
+        return checkpoint;
+    }
+
+    /** The revision at the end of the node's log. After a crash, its store has an earlier one. */
+    long revision(DataFolder folder) throws BackupException {
+        try {
+            return replayed(folder, Store::revision);
+        } finally {
+            clear();
+        }
+    }
+
+    private <T> T replayed(DataFolder folder, Function<Store, T> use) throws BackupException {
         try {
             copy(folder);
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(Kind.DISK, "cannot copy " + dataDir + " to " + work + ": " + reason(e), e);
         }
-        Path checkpoint = work.resolve("checkpoint");
         try (Store store =
                 Store.open(work.resolve(STORE_NAME), folder.identity().clusterId(), STORE)) {
             OfflineLog.replay(folder.raft().resolve("log"), folder.raft().resolve("snapshot"), store);
-            store.checkpoint(checkpoint);
-            CheckpointManifest.write(checkpoint, version, Instant.now());
-            return checkpoint;
+            return use.apply(store);
         } catch (IOException | StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
         }

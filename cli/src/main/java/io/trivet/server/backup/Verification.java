@@ -33,6 +33,18 @@ public record Verification(BackupFile backup, AuditReport audit, String content)
         }
     }
 
+    /**
+     * The same for a file whose digests are verified. No backup is saved or restored without it: digests may have been computed of damaged
+     * data.
+     *
+     * @param work a directory for the store, which is made and deleted
+     */
+    static void requireSound(Path file, BackupFile digested, Path work) throws BackupException {
+        try (ExtractedBackup backup = ExtractedBackup.open(file, digested, work)) {
+            verification(file, digested, backup.store());
+        }
+    }
+
     /** Reads a backup file's head and trailer; verifies only the manifest's own digest, and the sizes. */
     public static BackupFile inspect(Path file) throws BackupException {
         try {

@@ -21,8 +21,8 @@ final class Failures {
             return ExitCode.CONFIGURATION;
         } else if (failure instanceof StartupException e) {
             return e.exitCode();
-        } else if (failure instanceof DataFolderException) {
-            return ExitCode.DATA_FOLDER;
+        } else if (failure instanceof DataFolderException e) {
+            return ExitCode.of(e);
         } else if (failure instanceof BackupException e) {
             return exitCode(e.kind());
         } else if (failure instanceof ClusterException || failure instanceof TrivetException) {

@@ -3,6 +3,7 @@ package io.trivet.server.cli;
 import io.trivet.server.ConfiguredFiles;
 import io.trivet.server.ExitCode;
 import io.trivet.server.FatalExit;
+import io.trivet.server.LogOutput;
 import io.trivet.server.Node;
 import io.trivet.server.StartupException;
 import io.trivet.server.cli.options.VersionProvider;
@@ -75,7 +76,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private static int run(NodeConfig config) {
         HeapGrowth.limit();
-        FatalExit end = new FatalExit();
+        FatalExit end = new FatalExit(LogOutput.install()::drain);
         AtomicReference<@Nullable Node> node = new AtomicReference<>();
         Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end.stop(node.get()), "trivet-stop"));

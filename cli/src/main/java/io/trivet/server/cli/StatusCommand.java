@@ -103,6 +103,9 @@ final class StatusCommand implements Callable<Integer> {
             if (member.totalBytes() > 0) {
                 out.printf(Locale.ROOT, "%s is loading its data, %s%n", member.id(), MemberProgress.loaded(member));
             }
+            if (!member.fault().isEmpty()) {
+                out.printf(Locale.ROOT, "%s: %s%n", member.id(), member.fault());
+            }
             if (!member.shortage().isEmpty()) {
                 out.printf(Locale.ROOT, "%s has no space for more data: %s%n", member.id(), member.shortage());
             }

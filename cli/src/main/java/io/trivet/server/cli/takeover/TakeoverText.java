@@ -2,6 +2,7 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
+import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.MemberProgress;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,12 +26,17 @@ public final class TakeoverText {
 
     static List<String> facts(Takeover takeover) {
         Duration age = takeover.age();
-        return List.of(
+        List<String> lines = new ArrayList<>(List.of(
                 "Newest data:        " + takeover.newest() + ", revision " + takeover.revision() + ", "
                         + (age == null ? "of unknown age" : "last known to be up to date " + age(age) + " before"),
                 "New cluster:        " + Names.show(takeover.members()),
-                "Left out:           " + Names.show(takeover.lost()),
-                "Writes that only the lost members have will be missing.");
+                "Left out:           " + Names.show(takeover.lost())));
+        takeover.lost().stream()
+                .filter(takeover.reasons()::containsKey)
+                .forEach(id -> lines.add(
+                        "  " + id + ": " + Text.line(takeover.reasons().get(id))));
+        lines.add("Writes that only the lost members have will be missing.");
+        return lines;
     }
 
     /** The time shows whether an earlier command has made it. */
