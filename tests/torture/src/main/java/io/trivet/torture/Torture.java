@@ -28,7 +28,8 @@ public final class Torture {
               --etcd          half of the clients speak etcd's API, about the same keys
               --report DIR    where the history, report.html and the nodes' folders go; data/torture/seed-N by default
 
-            takeover has --seconds (20 by default), --seed and --report, and:
+            takeover runs with tokens. The nodes that are left join just before the loss, and the lost ones return one by one.
+            It has --seconds (20 by default), --seed and --report, and:
               --one-site      two of three voters are lost, instead of three voters with three observers 20 ms away
               --kills N       how often the command and nodes that are left are killed during the takeover; 0 by default
               --loss N        how many seconds of acknowledged writes may be lost; 1 by default

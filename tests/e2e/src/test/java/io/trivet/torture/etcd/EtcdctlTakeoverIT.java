@@ -44,6 +44,7 @@ class EtcdctlTakeoverIT {
         TakeoverOptions options =
                 new TakeoverOptions(Duration.ZERO, seed, true, 1, Clusters.PATIENCE, parent.resolve(name));
         try (Sites sites = Sites.one(parent, nodes -> ClusterSpec.of(name, nodes))) {
+            sites.complete();
             URI last = sites.left().get(0).http();
             String endpoints = ClientAccess.to(sites.cluster()).endpoints();
             Etcdctl watch = start(endpoints, "watch", "session", "--rev=1");

@@ -35,6 +35,7 @@ class TakeoverIT {
 
     private static final Path PARENT = Path.of("target", "it");
     private static final int LEFT_OUT = 7;
+    private static final String TOKEN = "TRIVET_TOKEN_FILE";
 
     /**
      * A short run of {@code bin/torture takeover}. A busy machine may lose more than a second, but nothing that the second site had
@@ -50,19 +51,27 @@ class TakeoverIT {
         long seed = Seed.announce("TakeoverIT").value();
         TakeoverOptions options =
                 new TakeoverOptions(Duration.ofSeconds(1), seed, false, 0, Clusters.PATIENCE, PARENT.resolve(name));
-        try (Sites sites = Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes))) {
+        try (Sites sites =
+                Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes).withTokens())) {
             TakeoverRun run = new TakeoverRun(options, sites);
             run.loseAndTakeOver(node -> disaster.run(
-                    0, Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString()), Clusters.PATIENCE));
+                    0,
+                    Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString(), TOKEN, tokenFile(node)),
+                    Clusters.PATIENCE));
             Verdict.assertNone("only the last writes are lost", run.check());
 
             NodeProcess node = sites.left().get(0);
             ClusterView view = Poll.untilPresent(node + " answers", Clusters.PATIENCE, node.client()::cluster);
             Path missing = folder.resolve("missing.ndjson");
             Map<String, String> variables = Map.of(
-                    "DATA", sites.lost().get(0).dataDir().toString(),
-                    "REVISION", Long.toString(view.takeover().revision()),
-                    "ENDPOINT", node.http().toString());
+                    "DATA",
+                    sites.lost().get(0).dataDir().toString(),
+                    "REVISION",
+                    Long.toString(view.takeover().revision()),
+                    "ENDPOINT",
+                    node.http().toString(),
+                    TOKEN,
+                    tokenFile(node));
             Page.section("docs/takeover.md", "What only the old site has")
                     .replace("missing.ndjson", missing.toString())
                     .replace(
@@ -112,6 +121,10 @@ class TakeoverIT {
             assertEquals(OptionalInt.of(LEFT_OUT), exit, old::logTail);
             assertTrue(has(today, "after"));
         }
+    }
+
+    private static String tokenFile(NodeProcess node) {
+        return node.endpoint().get(node.endpoint().indexOf("--token-file") + 1);
     }
 
     private static boolean put(NodeProcess node, String value) {

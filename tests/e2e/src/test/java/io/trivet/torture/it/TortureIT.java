@@ -48,7 +48,7 @@ class TortureIT {
     @Test
     @Tag("release:torture")
     void when_anyFaultStrikes_then_everyCheckHolds() throws Exception {
-        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "90", "--nodes", "4", "--observers", "1")
+        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "135", "--nodes", "4", "--observers", "1")
                 .resolve("history.jsonl");
         Tool checked = Tool.project(LIMIT, "bin/torture", "check", history.toString());
         assertEquals(0, checked.exitCode(), checked.output() + checked.messages());
@@ -61,6 +61,12 @@ class TortureIT {
     @Tag("release:faults")
     void when_clocksJumpByDaysAndClientsHaveFaults_then_everyCheckHolds() throws Exception {
         torture(Seed.announce("TortureIT", 6), "--seconds", "18", "--faults", "clock-days,http2-clients");
+    }
+
+    @Test
+    @Tag("release:disks")
+    void when_aNodeForgetsOrADamagedOneLeads_then_everyCheckHolds() throws Exception {
+        torture(Seed.announce("TortureIT", 1), "--seconds", "42", "--faults", "older-copy,bitflip-lead");
     }
 
     /** Returns the folder of the report. */

@@ -72,6 +72,11 @@ public final class KvClient implements RecordCalls {
         return new KvClient(http, base, grace, other);
     }
 
+    /** The same client for another port of the node. */
+    public KvClient at(int port) {
+        return new KvClient(http, URI.create(base.getScheme() + "://" + base.getHost() + ":" + port), grace, token);
+    }
+
     /** Single records of the same node by etcd's API. */
     public RecordCalls byEtcdsApi() {
         return new EtcdRecords(this);
@@ -253,6 +258,21 @@ public final class KvClient implements RecordCalls {
     /** The reverse of {@link #demote}. */
     public Reply promote(String id) {
         return observe(id, false);
+    }
+
+    /** {@code POST /v1/cluster/members}. */
+    public Reply add(String id, String raft, String address, boolean observer) {
+        return post("/v1/cluster/members", Map.of("id", id, "raft", raft, "http", address, "observer", observer));
+    }
+
+    /** {@code POST} of a body as JSON to any path. */
+    public Reply post(String path, Object body) {
+        return send(post(path, body, null)).join();
+    }
+
+    /** Any call without a body. */
+    public Reply call(String method, String path) {
+        return send(request(path, null).method(method, BodyPublishers.noBody())).join();
     }
 
     /** {@code DELETE /v1/cluster/members/{id}}. */

@@ -1,16 +1,20 @@
 package io.trivet.torture.cluster;
 
 import io.trivet.torture.client.ClusterView;
+import io.trivet.torture.client.KvClient;
+import io.trivet.torture.client.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +30,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final int CLIENT_THREADS = 2;
 
     private final List<NodeProcess> nodes;
-    private volatile int observers;
+    private final AtomicInteger observers = new AtomicInteger();
     private final @Nullable Namespaces namespaces;
     private final Optional<Links> links;
     private final ExecutorService clientThreads;
@@ -79,7 +83,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** How many nodes vote. */
     public int voters() {
-        return nodes.size() - observers;
+        return nodes.size() - observers.get();
     }
 
     /** Makes the last nodes observers, and waits until they are. */
@@ -90,7 +94,43 @@ public final class LocalCluster implements AutoCloseable {
                     limit,
                     () -> nodes.get(0).client().demote(node.id()).ok());
         }
-        observers = count;
+        observers.set(count);
+    }
+
+    /** Has the first nodes of a cluster that is only laid out form it, and waits until they are ready. The others can {@link #join}. */
+    public void found(int count, Duration limit) {
+        List<String> later = nodes.subList(count, nodes.size()).stream()
+                .map(node -> "{id: " + node.id() + ",")
+                .toList();
+        List<NodeProcess> founders = nodes.subList(0, count);
+        for (NodeProcess node : founders) {
+            try {
+                List<String> lines = new ArrayList<>(Files.readAllLines(node.config()));
+                lines.removeIf(line -> later.stream().anyMatch(line::contains));
+                Files.write(node.config(), lines);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            node.start();
+        }
+        founders.forEach(node -> Poll.until(node + " is ready", limit, () -> readyOrDead(node)));
+        Poll.until("the cluster's level is raised", limit, () -> hasRaisedLevel(nodes.get(0)));
+    }
+
+    /** Adds a node that has not formed the cluster, starts it, and waits until it is ready and has its role. */
+    public void join(NodeProcess node, boolean observer, Duration limit) {
+        KvClient founder = nodes.get(0).client();
+        Poll.until(node + " is added", limit, () -> {
+            Reply reply = founder.add(node.id(), node.raft(), node.http().getAuthority(), observer);
+            return reply.ok() || (reply instanceof Reply.Answered refusal && "member_exists".equals(refusal.code()));
+        });
+        node.start();
+        Poll.until(
+                node + " has joined",
+                limit,
+                () -> readyOrDead(node)
+                        && (observer || founder.promote(node.id()).ok()));
+        observers.addAndGet(observer ? 1 : 0);
     }
 
     /** The node with that id. */
@@ -125,12 +165,11 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until all nodes have more than the level of a new cluster. Before that, most kinds of writes may be refused. */
     public void awaitRaisedLevel(Duration limit) {
-        Poll.until(
-                "the cluster's level is raised",
-                limit,
-                () -> nodes.stream()
-                        .allMatch(
-                                node -> node.client().cluster().stream().anyMatch(view -> view.level() > FIRST_LEVEL)));
+        Poll.until("the cluster's level is raised", limit, () -> nodes.stream().allMatch(LocalCluster::hasRaisedLevel));
+    }
+
+    private static boolean hasRaisedLevel(NodeProcess node) {
+        return node.client().cluster().stream().anyMatch(view -> view.level() > FIRST_LEVEL);
     }
 
     /** The node that reports to be the leader, with the highest term if there are several; empty when there is none. */

@@ -95,7 +95,12 @@ public final class NodeProcess {
     }
 
     /** Starts the process; does not wait until it serves. */
-    public synchronized void start() {
+    public void start() {
+        start(List.of());
+    }
+
+    /** The same with further words for its command line. */
+    public synchronized void start(List<String> options) {
         if (alive()) {
             throw new IllegalStateException(id() + " runs already");
         }
@@ -106,6 +111,7 @@ public final class NodeProcess {
                 "server",
                 "--config",
                 setup.config().toString()));
+        command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(setup.log().toFile()));
         builder.environment().putAll(setup.environment());

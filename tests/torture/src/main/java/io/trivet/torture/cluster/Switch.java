@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Map;
 
 /** Makes calls of one node to its operating system slow while it is on. The preloaded library says which. */
 public final class Switch implements Preload {
 
-    /** Calls that sync a file do not return. */
+    /** Calls that sync a file do not return; other modes make them slow, or let other calls hang. */
     static final NativeLibrary HANGING_DISK = new NativeLibrary("hangingdisk");
 
     /** A thread that has woken another one, or sent something, stands still for some milliseconds, now and then. */
@@ -26,8 +27,14 @@ public final class Switch implements Preload {
     }
 
     public void on() {
+        on("");
+    }
+
+    /** @param mode as the library's source explains it */
+    public void on(String mode) {
         try {
-            Files.createFile(file);
+            Path beside = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), mode);
+            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

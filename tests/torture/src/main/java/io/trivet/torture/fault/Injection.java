@@ -97,10 +97,15 @@ public final class Injection {
      */
     public NodeProcess takeWithData() {
         NodeProcess node = take().get(0);
+        riskData(node);
+        return node;
+    }
+
+    /** The same for a node that is taken already. */
+    public void riskData(NodeProcess node) {
         if (!casualties.mayLoseData(node)) {
             throw new Skipped("as many nodes are without their data as a majority can do without");
         }
-        return node;
     }
 
     /** Releases one of the nodes of {@link #take} for other faults, before this one ends. */

@@ -19,14 +19,20 @@ final class Comeback {
 
     private Comeback() {}
 
-    /** Heals the links and starts the lost nodes, while no client writes to the others. Returns what is wrong. */
+    /** Heals the links and starts the lost nodes one by one, while no client writes to the others. Returns what is wrong. */
     static List<String> check(Sites sites) {
         List<String> violations = new ArrayList<>();
         String before = state(sites);
         Map<NodeProcess, Integer> logged = sites.lost().stream()
                 .collect(Collectors.toMap(node -> node, node -> node.logLines().size()));
         sites.cluster().links().ifPresent(Links::healAll);
-        sites.lost().forEach(NodeProcess::start);
+        for (NodeProcess node : sites.lost()) {
+            node.start();
+            Poll.until(
+                    node + " has ended or started",
+                    Sites.PATIENCE,
+                    () -> !node.alive() || node.client().cluster().isPresent());
+        }
         Poll.until("the lost nodes have ended", Sites.PATIENCE, () -> {
             sites.lost().stream()
                     .filter(node -> node.client().put("old-site", "back", BRIEF).ok())

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,7 +31,7 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
     private static final int SITE = 3;
 
     /**
-     * Starts three voters, and three observers 20 ms away, in network namespaces.
+     * Starts three voters in network namespaces. Three observers, 20 ms away, join with {@link #complete}.
      *
      * @param spec makes the properties of a cluster of so many nodes
      * @throws IllegalStateException when the machine does not permit it
@@ -39,38 +40,38 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
         DelayLine.missing().ifPresent(reason -> {
             throw new IllegalStateException(reason);
         });
-        return start(parent, spec.apply(2 * SITE).withOwn(Own.NETWORK), cluster -> {
+        return start(parent, spec.apply(2 * SITE).withOwn(Own.NETWORK), SITE);
+    }
+
+    /** Starts two voters. The third, which is going to be left, joins with {@link #complete}. */
+    public static Sites one(Path parent, Function<Integer, ClusterSpec> spec) {
+        return start(parent, spec.apply(SITE), SITE - 1);
+    }
+
+    private static Sites start(Path parent, ClusterSpec spec, int founders) {
+        LocalCluster cluster = LocalCluster.layOut(parent, spec);
+        try {
             List<NodeProcess> nodes = cluster.nodes();
-            Sites sites = new Sites(cluster, nodes.subList(0, SITE), nodes.subList(SITE, nodes.size()));
-            cluster.demoteLast(SITE, PATIENCE);
-            Links links = cluster.links().orElseThrow();
-            links.delay(sites.lost, sites.left, ROUND_TRIP);
-            Duration measured = links.roundTrip(sites.lost.get(0), sites.left.get(0));
+            Sites sites = new Sites(cluster, nodes.subList(0, founders), nodes.subList(founders, nodes.size()));
+            cluster.links().ifPresent(links -> links.delay(sites.lost, sites.left, ROUND_TRIP));
+            cluster.found(founders, PATIENCE);
+            return sites;
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Adds the nodes that are going to be left. No store has them on disk for some time. */
+    public void complete() {
+        Optional<Links> links = cluster.links();
+        left.forEach(node -> cluster.join(node, links.isPresent(), PATIENCE));
+        if (links.isPresent()) {
+            Duration measured = links.get().roundTrip(lost.get(0), left.get(0));
             if (measured.compareTo(ROUND_TRIP) < 0) {
                 throw new IllegalStateException("a round trip between the sites takes only " + measured);
             }
             System.out.println("  a round trip between the sites takes " + measured.toNanos() / 1000 + " us");
-            return sites;
-        });
-    }
-
-    /** Starts three voters, of which a follower is going to be left. */
-    public static Sites one(Path parent, Function<Integer, ClusterSpec> spec) {
-        return start(parent, spec.apply(SITE), cluster -> {
-            NodeProcess follower = cluster.others(cluster.awaitLeader(PATIENCE)).get(0);
-            return new Sites(cluster, cluster.others(follower), List.of(follower));
-        });
-    }
-
-    private static Sites start(Path parent, ClusterSpec spec, Function<LocalCluster, Sites> divide) {
-        LocalCluster cluster = LocalCluster.start(parent, spec);
-        try {
-            cluster.awaitReady(PATIENCE);
-            cluster.awaitRaisedLevel(PATIENCE);
-            return divide.apply(cluster);
-        } catch (RuntimeException e) {
-            cluster.close();
-            throw e;
         }
     }
 

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One run: a cluster under load loses its majority, the rest takes over and gets load, and the lost nodes come back. */
+/** One run: a cluster under load gets new members and loses its majority, the rest takes over and gets load, and the lost nodes come back. */
 public final class TakeoverRun {
 
     /** Of two sites, only the lost one has this key, at least in its first node. */
@@ -65,7 +65,8 @@ public final class TakeoverRun {
     /** Runs on a cluster of its own, and prints the result. Returns whether every check holds. */
     public static boolean run(TakeoverOptions options) throws IOException {
         System.out.println(options.command());
-        Function<Integer, ClusterSpec> spec = nodes -> ClusterSpec.asShipped("nodes", nodes);
+        Function<Integer, ClusterSpec> spec =
+                nodes -> ClusterSpec.asShipped("nodes", nodes).withTokens();
         try (Sites sites = options.oneSite() ? Sites.one(options.report(), spec) : Sites.two(options.report(), spec)) {
             TakeoverRun run = new TakeoverRun(options, sites);
             run.loseAndTakeOver(node ->
@@ -88,6 +89,9 @@ public final class TakeoverRun {
         try (Workload load = Workload.start(mostlyLeader(), LOAD, before, seed, 0)) {
             load.awaitAcknowledged(WRITES, Sites.PATIENCE);
             Poll.pause(options.length());
+            sites.complete();
+            RevokedToken revoked = RevokedToken.make(sites);
+            Poll.pause(RATE_WINDOW);
             promised = sites.left().stream()
                     .flatMap(node -> node.client().cluster().stream())
                     .mapToLong(ClusterView::revision)
@@ -100,12 +104,16 @@ public final class TakeoverRun {
                 kills.once();
             }
             NodeProcess asked = sites.left().get(random.nextInt(sites.left().size()));
+            CompletableFuture<Optional<String>> planned =
+                    CompletableFuture.supplyAsync(() -> revoked.check(asked, "/v1/cluster/takeover"), threads);
             long start = System.nanoTime();
             CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> command.accept(asked), threads);
             awaitWrite(asked, ended);
             long served = System.nanoTime();
             ended.join();
             stopped.join();
+            planned.join().ifPresent(violations::add);
+            revoked.check(asked, "/v1/cluster").ifPresent(violations::add);
             print("%,d writes a second before the cut", rate());
             print(
                     "a write is acknowledged %.1f s after the command's start, %.1f s after the cut",
@@ -143,7 +151,7 @@ public final class TakeoverRun {
 
     /** Calls through other nodes cost so much more that two cores would not reach the rate. */
     private List<NodeProcess> mostlyLeader() {
-        List<NodeProcess> nodes = new ArrayList<>(sites.cluster().nodes());
+        List<NodeProcess> nodes = new ArrayList<>(sites.lost());
         nodes.addAll(
                 Collections.nCopies(LEADER_SHARE * nodes.size(), sites.cluster().awaitLeader(Sites.PATIENCE)));
         return nodes;

@@ -4,8 +4,10 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
 import io.trivet.torture.fault.disk.BitFlip;
+import io.trivet.torture.fault.disk.DamagedLeader;
 import io.trivet.torture.fault.disk.DiskFull;
 import io.trivet.torture.fault.disk.DiskHang;
+import io.trivet.torture.fault.disk.OlderCopy;
 import io.trivet.torture.fault.disk.Replace;
 import io.trivet.torture.fault.network.BridgeLinks;
 import io.trivet.torture.fault.network.Flap;
@@ -54,6 +56,8 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             new Handover(),
             new Replace(),
             new BitFlip(),
+            new DamagedLeader(),
+            new OlderCopy(),
             ClockShift.MINUTES,
             ClockShift.DAYS,
             new Http2Clients());

@@ -6,7 +6,6 @@ import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,17 +77,10 @@ public final class BitFlip extends DataFault {
         }
         Collections.shuffle(files, injection.random());
         Path file = files.get(0);
-        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-            long position = (long) (injection.random().nextDouble() * bytes.length());
-            int bit = injection.random().nextInt(Byte.SIZE);
-            bytes.seek(position);
-            int before = bytes.read();
-            bytes.seek(position);
-            bytes.write(before ^ (1 << bit));
-            injection.note("bit " + bit + " of byte " + position + " of " + dataDir.relativize(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        long position = (long) (injection.random().nextDouble() * file.toFile().length());
+        int bit = injection.random().nextInt(Byte.SIZE);
+        DataFiles.flip(file, position, bit);
+        injection.note("bit " + bit + " of byte " + position + " of " + dataDir.relativize(file));
     }
 
     /** The files with data, ordered by name; some of RocksDB's have none. */

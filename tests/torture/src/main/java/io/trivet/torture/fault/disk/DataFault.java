@@ -20,7 +20,7 @@ abstract class DataFault implements Fault {
     private static final Duration MENDING = Duration.ofSeconds(9);
 
     @Override
-    public final Duration mending() {
+    public Duration mending() {
         return MENDING;
     }
 

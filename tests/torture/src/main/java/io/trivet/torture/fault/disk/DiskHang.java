@@ -10,7 +10,7 @@ import io.trivet.torture.fault.Variant;
 import java.util.List;
 import java.util.Optional;
 
-/** Lets the disk of one node hang: whatever it syncs waits. It answers its peers and clients as before. */
+/** Lets the disk of one node hang: whatever it syncs waits, or is slow. It answers its peers and clients as before. */
 public final class DiskHang implements Fault {
 
     @Override
@@ -20,7 +20,11 @@ public final class DiskHang implements Fault {
 
     @Override
     public List<Variant> variants() {
-        return List.of(Variant.of(Target.LEADER, 1500, 5000), Variant.of(Target.FOLLOWER, 1500, 5000));
+        return List.of(
+                Variant.of(Target.LEADER, 1500, 5000),
+                Variant.of(Target.FOLLOWER, 1500, 5000),
+                Variant.of(Target.LEADER, "errors too", 1500, 5000),
+                Variant.of(Target.LEADER, "slow", 1500, 8000));
     }
 
     @Override
@@ -36,7 +40,7 @@ public final class DiskHang implements Fault {
     @Override
     public void strike(Injection injection) {
         Switch disk = injection.take().get(0).hangingDisk().orElseThrow();
-        disk.on();
+        disk.on(injection.variant().detail());
         try {
             injection.hold();
         } finally {

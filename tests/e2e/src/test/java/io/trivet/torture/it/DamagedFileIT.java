@@ -1,0 +1,162 @@
+package io.trivet.torture.it;
+
+import static io.trivet.torture.it.Steps.assertExits;
+import static io.trivet.torture.it.Steps.get;
+import static io.trivet.torture.it.Steps.lead;
+import static io.trivet.torture.it.Steps.put;
+import static io.trivet.torture.it.Steps.replace;
+import static io.trivet.torture.it.Steps.trivet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.fault.disk.DataFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A disk flips a bit. The damage stays on its node, and that is the node that exits. */
+@Tag("release:disks")
+class DamagedFileIT {
+
+    private static final int UNUSABLE = 4;
+    private static final int STORAGE_FAILED = 6;
+    private static final int NO_NODE = 9;
+    private static final String KEY = "large";
+
+    /** Does not compress, and takes most of its table file. */
+    private static final String VALUE = new Random(1)
+            .ints(200_000, '!', '~')
+            .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+            .toString();
+
+    private static void flipInValue(Path store) {
+        Path table = DataFiles.largestTable(store).orElseThrow();
+        DataFiles.flip(table, table.toFile().length() / 2, 0);
+    }
+
+    @Test
+    void when_aNodesStoreIsDamaged_then_theBackupComesFromAnother(@TempDir Path folder) throws IOException {
+        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("damaged-backup", 3))) {
+            NodeProcess damaged = cluster.nodes().get(0);
+            NodeProcess sound = cluster.nodes().get(1);
+            put(damaged, KEY, VALUE);
+            String[] save = {"snapshot", "save", folder.toString(), "--keep", "1"};
+            trivet(damaged, save).checked();
+            List<Path> good = list(folder);
+            flipInValue(damaged.dataDir().resolve("store"));
+            cluster.nodes().get(2).kill9();
+
+            Tool refused = trivet(damaged, save);
+
+            assertEquals(NO_NODE, refused.exitCode(), refused::toString);
+            assertEquals(good, list(folder));
+
+            Tool saved = trivet(
+                    sound,
+                    "snapshot",
+                    "save",
+                    folder.toString(),
+                    "--keep",
+                    "1",
+                    "--endpoint",
+                    damaged.http().toString());
+
+            assertTrue(saved.checked().messages().contains("is damaged"), saved::toString);
+            Tool.project(
+                            Clusters.PATIENCE,
+                            "bin/snapshot",
+                            "verify",
+                            list(folder).get(0).toString())
+                    .checked();
+            put(sound, "quorum", "the damaged node is still needed for it");
+
+            cluster.nodes().get(2).start();
+            assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+        }
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    @Test
+    void when_aRestartedLeaderTakesASnapshotOfDamage_then_itExits() {
+        ClusterSpec spec = ClusterSpec.of("damaged-restarted", 3).with("raft.snapshot_log_entries", "20");
+        try (LocalCluster cluster = Clusters.start(spec)) {
+            NodeProcess damaged = cluster.nodes().get(0);
+            NodeProcess other = cluster.nodes().get(1);
+            put(damaged, KEY, VALUE);
+            assertEquals(VALUE, get(damaged, KEY));
+            Restarts.terminate(List.of(damaged));
+            flipInValue(damaged.dataDir().resolve("store"));
+            Clusters.revive(cluster);
+            lead(damaged);
+
+            IntStream.range(0, 20).forEach(i -> put(other, "a", "v" + i));
+
+            assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+            put(other, KEY, "new");
+        }
+    }
+
+    /** The new member has no vote yet, so the others need that of the damaged leader. */
+    @Test
+    void when_theLeadersSnapshotIsDamaged_then_aNewMemberGetsAnother() {
+        ClusterSpec spec = ClusterSpec.of("damaged-snapshot", 3).with("raft.snapshot_log_entries", "20");
+        try (LocalCluster cluster = Clusters.start(spec)) {
+            NodeProcess damaged = cluster.nodes().get(0);
+            NodeProcess other = cluster.nodes().get(1);
+            NodeProcess replaced = cluster.nodes().get(2);
+            lead(damaged);
+            put(damaged, KEY, VALUE);
+            SnapshotFiles.awaitMore(List.of(damaged), 2, () -> put(damaged, "a", "v"));
+            flipInValue(SnapshotFiles.newestStore(damaged));
+
+            replaced.kill9();
+            replace(replaced, other);
+
+            assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+            assertEquals(VALUE, get(replaced, KEY));
+            put(replaced, KEY, "new");
+            assertEquals("new", get(other, KEY));
+        }
+    }
+
+    @Test
+    void when_theVoteOrTheIdentityIsDamagedOrUnreadable_then_theNodeDoesNotStart() throws IOException {
+        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("damaged-vote", 1))) {
+            NodeProcess node = cluster.nodes().get(0);
+            Path vote = node.dataDir().resolve("raft/meta/raft_meta");
+            Path identity = node.dataDir().resolve("node.json");
+            node.kill9();
+
+            DataFiles.flip(
+                    vote, Files.readString(vote, StandardCharsets.ISO_8859_1).indexOf('\b') + 1, 2); // the term
+            node.start();
+            assertExits(node, STORAGE_FAILED, "raft_meta is damaged");
+
+            DataFiles.flip(identity, Files.readString(identity).indexOf("\"instance\" : \"") + 20, 0);
+            node.start();
+            assertExits(node, UNUSABLE, "node.json is damaged");
+
+            Files.delete(identity);
+            Files.createSymbolicLink(identity, Path.of("/proc/self/mem"));
+            node.start();
+            assertExits(node, STORAGE_FAILED, "Input/output error");
+        }
+    }
+}

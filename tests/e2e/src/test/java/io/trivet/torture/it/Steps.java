@@ -1,0 +1,92 @@
+package io.trivet.torture.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.torture.client.Reply;
+import io.trivet.torture.client.WriteOptions;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.Tool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+
+/** What an operator does in the tests of sick disks and takeovers. Each step waits until it is done. */
+final class Steps {
+
+    private Steps() {}
+
+    /** Repeats a call until the response has a status from 200 to 299. */
+    static Reply.Answered done(String what, Supplier<Reply> call) {
+        return Poll.untilPresent(
+                what,
+                Clusters.PATIENCE,
+                () -> call.get() instanceof Reply.Answered answer && answer.ok()
+                        ? Optional.of(answer)
+                        : Optional.empty());
+    }
+
+    static void put(NodeProcess node, String key, String value) {
+        done("a put of " + key + " at " + node, () -> node.client().put(key, value, WriteOptions.PLAIN));
+    }
+
+    static String get(NodeProcess node, String key) {
+        return done("a get of " + key + " at " + node, () -> node.client().get(key))
+                .text();
+    }
+
+    static void lead(NodeProcess node) {
+        done(node + " leads", () -> node.client().transferLeader(node.id()));
+    }
+
+    /** Stops a node in order, so that its store is in table files, and starts it again. */
+    static void restart(NodeProcess node) {
+        Restarts.terminate(List.of(node));
+        node.start();
+        Poll.until(node + " is ready", Clusters.PATIENCE, node.client()::ready);
+    }
+
+    /** Runs {@code bin/trivet} at a node. */
+    static Tool trivet(NodeProcess node, String... arguments) {
+        List<String> command = new ArrayList<>(List.of("bin/trivet"));
+        command.addAll(List.of(arguments));
+        command.addAll(node.endpoint());
+        return Tool.run(Clusters.PATIENCE, Map.of(), command);
+    }
+
+    /** Gives a node an empty data directory, as docs/members.md says, and starts it. */
+    static void replace(NodeProcess node, NodeProcess asked) {
+        node.destroyData();
+        Poll.until(
+                node + " is replaced",
+                Clusters.PATIENCE,
+                () -> trivet(
+                                        asked,
+                                        "member",
+                                        "replace",
+                                        node.id(),
+                                        "--raft",
+                                        node.raft(),
+                                        "--http",
+                                        node.http().getAuthority(),
+                                        "--wait",
+                                        "0")
+                                .exitCode()
+                        == 0);
+        node.start();
+    }
+
+    /** Waits for the exit, and requires its code and a text in the last lines of the log. */
+    static void assertExits(NodeProcess node, int code, String text) {
+        assertEquals(OptionalInt.of(code), node.awaitExit(Clusters.PATIENCE), node::logTail);
+        assertTrue(node.logTail().contains(text), node::logTail);
+    }
+
+    static boolean hasLogged(NodeProcess node, String text) {
+        return node.logLines().stream().anyMatch(line -> line.contains(text));
+    }
+}

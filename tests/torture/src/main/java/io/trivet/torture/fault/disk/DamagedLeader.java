@@ -1,0 +1,107 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import io.trivet.torture.fault.process.SnapshotInstall;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Flips a bit in a table file of a node, and has that node lead while another one needs a snapshot. The damaged node may exit with the code
+ * for failed storage, and is replaced in the end. No other node may exit, and in the end all replicas are equal.
+ */
+public final class DamagedLeader extends DataFault {
+
+    private static final String RESTARTED = "with a restart";
+    private static final int STORAGE_FAILED = 6;
+    private static final String SAVED = "saved a snapshot";
+    private static final int SNAPSHOTS = 2;
+    private static final Duration LEAD = Duration.ofSeconds(5);
+    private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration MENDING = Duration.ofSeconds(14);
+
+    @Override
+    public String name() {
+        return "bitflip-lead";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return List.of(Variant.of(Target.TWO, 2000, 4000), Variant.of(Target.TWO, RESTARTED, 2000, 4000));
+    }
+
+    @Override
+    public ClusterSpec prepare(ClusterSpec spec) {
+        return new SnapshotInstall().prepare(spec);
+    }
+
+    @Override
+    public Duration mending() {
+        return MENDING;
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        List<NodeProcess> nodes = injection.take();
+        if (nodes.size() < 2) {
+            throw new Injection.Skipped("another fault holds one of the two nodes");
+        }
+        NodeProcess damaged = nodes.get(0);
+        NodeProcess behind = nodes.get(1);
+        injection.riskData(damaged);
+        long saved = snapshots(damaged);
+        behind.kill9();
+        injection.hold(injection.lasting(), () -> snapshots(damaged) - saved >= SNAPSHOTS);
+
+        boolean restarts = injection.variant().detail().equals(RESTARTED);
+        if (restarts) {
+            damaged.kill9();
+        }
+        flip(injection, damaged);
+        if (restarts) {
+            damaged.start();
+        }
+        injection.hold(LEAD, () -> !damaged.alive() || leads(damaged));
+        injection.bringBack(behind, Injection.KILLED);
+        injection.hold(READY, () -> !behind.alive() || behind.client().ready());
+        injection.bringBack(behind);
+        injection.release(behind);
+
+        if (damaged.alive()) {
+            injection.note("it ran on");
+            damaged.kill9();
+        } else if (damaged.exitStatus().getAsInt() != STORAGE_FAILED) {
+            injection.violation(
+                    damaged, "ended with exit code " + damaged.exitStatus().getAsInt());
+        } else {
+            injection.note("it has exited");
+        }
+        replace(injection, damaged);
+    }
+
+    /** In the first half of the file, where its rows are. The last snapshot has the same file, unless the store has compacted it since. */
+    private static void flip(Injection injection, NodeProcess node) {
+        DataFiles.largestTable(node.dataDir().resolve("store")).ifPresent(file -> {
+            long position = (long)
+                    (injection.random().nextDouble() * (double) file.toFile().length() / 2);
+            try {
+                DataFiles.flip(file, position, injection.random().nextInt(Byte.SIZE));
+                injection.note("byte " + position + " of " + file.getFileName() + " of " + node);
+            } catch (UncheckedIOException e) {
+                injection.note(file.getFileName() + " was compacted before it could be damaged");
+            }
+        });
+    }
+
+    private static boolean leads(NodeProcess node) {
+        return node.client().transferLeader(node.id()).ok();
+    }
+
+    private static long snapshots(NodeProcess node) {
+        return node.logLines().stream().filter(line -> line.contains(SAVED)).count();
+    }
+}

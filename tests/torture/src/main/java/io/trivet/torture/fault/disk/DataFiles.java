@@ -1,0 +1,70 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.cluster.NodeProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Damages a node's files, and puts them back to an earlier state. Stateless. */
+public final class DataFiles {
+
+    private DataFiles() {}
+
+    /** The largest table file in a directory; empty when there is none. */
+    public static Optional<Path> largestTable(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".sst"))
+                    .max(Comparator.comparingLong(file -> file.toFile().length()));
+        } catch (IOException e) {
+            return Optional.empty(); // a snapshot may be replaced at any time
+        }
+    }
+
+    /** Flips a bit as a disk does: the file keeps its inode and its time. */
+    public static void flip(Path file, long position, int bit) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            FileTime time = Files.getLastModifiedTime(file);
+            ByteBuffer one = ByteBuffer.allocate(1);
+            channel.read(one, position);
+            channel.write(one.put(0, (byte) (one.get(0) ^ (1 << bit))).clear(), position);
+            Files.setLastModifiedTime(file, time);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Copies the data directory of a node that does not run. */
+    public static void keepCopy(NodeProcess node) {
+        try (Stream<Path> tree = Files.walk(node.dataDir())) {
+            for (Path path : tree.toList()) {
+                Files.copy(
+                        path, copy(node).resolve(node.dataDir().relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Puts that copy in the place of the data directory. The node must not run. */
+    public static void putBack(NodeProcess node) {
+        node.destroyData();
+        try {
+            Files.move(copy(node), node.dataDir());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Path copy(NodeProcess node) {
+        return node.dataDir().resolveSibling(node.id() + ".copy");
+    }
+}

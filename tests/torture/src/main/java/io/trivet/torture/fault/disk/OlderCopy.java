@@ -1,0 +1,114 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.client.KvClient;
+import io.trivet.torture.client.Reply;
+import io.trivet.torture.client.WriteOptions;
+import io.trivet.torture.cluster.LoopbackPorts;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.fault.FaultRunner;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Puts one of three voters back to an earlier copy of its data directory, as a restored virtual machine has it. It has acknowledged a write
+ * in between, which only one other node has. That node must exit when it meets the cluster that has lost the write, and is replaced. While
+ * that write is made, the two nodes listen at ports that no client knows, so no recorded write is lost.
+ */
+public final class OlderCopy extends DataFault {
+
+    private static final int VOTERS = 3;
+    private static final int DIVERGED = 4;
+    private static final String KEY = FaultRunner.KEYS + "older-copy";
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MENDING = Duration.ofSeconds(18);
+
+    @Override
+    public String name() {
+        return "older-copy";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return List.of(Variant.of(Target.ALL, 0, 500));
+    }
+
+    @Override
+    public Duration mending() {
+        return MENDING;
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        List<NodeProcess> all = injection.cluster().nodes();
+        if (injection.cluster().voters() != VOTERS || injection.take().size() < all.size()) {
+            throw new Injection.Skipped("it needs three voters, and all nodes");
+        }
+        List<NodeProcess> voters = new ArrayList<>(all.subList(0, VOTERS));
+        Collections.shuffle(voters, injection.random());
+        NodeProcess keeper = voters.get(0);
+        NodeProcess forgetful = voters.get(1);
+        injection.riskData(keeper);
+
+        injection.cluster().killAll();
+        DataFiles.keepCopy(forgetful);
+        writeUnseen(keeper, forgetful);
+        DataFiles.putBack(forgetful);
+        injection.note(forgetful + " has forgotten a write that " + keeper + " has");
+
+        injection.cluster().others(keeper).forEach(NodeProcess::start);
+        write(forgetful.client(), "ann");
+        injection.hold();
+        keeper.start();
+        Poll.until(
+                keeper + " exits or serves",
+                PATIENCE,
+                () -> !keeper.alive() || keeper.client().ready());
+        check(injection, keeper);
+        replace(injection, keeper);
+    }
+
+    private static void writeUnseen(NodeProcess keeper, NodeProcess forgetful) {
+        List<Integer> ports = LoopbackPorts.pick(2);
+        keeper.start(List.of("--set", "http.listen=" + keeper.http().getHost() + ":" + ports.get(0)));
+        forgetful.start(List.of("--set", "http.listen=" + forgetful.http().getHost() + ":" + ports.get(1)));
+        KvClient client = keeper.client().at(ports.get(0));
+        try {
+            write(client, "bob");
+            Poll.until(
+                    keeper + " has applied it", PATIENCE, () -> client.get(KEY).ok());
+        } finally {
+            keeper.kill9();
+            forgetful.kill9();
+        }
+    }
+
+    private static void write(KvClient client, String value) {
+        Poll.until(
+                "a write of " + value,
+                PATIENCE,
+                () -> client.put(KEY, value, WriteOptions.PLAIN).ok());
+    }
+
+    /** If the leader has compacted its log meanwhile, its snapshot replaces the node's store. */
+    private static void check(Injection injection, NodeProcess keeper) {
+        if (keeper.alive()) {
+            if (keeper.client().get(KEY) instanceof Reply.Answered answer
+                    && answer.text().equals("bob")) {
+                injection.violation(keeper, "serves a write that the others lack");
+            }
+            injection.note("a snapshot has replaced its data");
+            keeper.kill9();
+        } else if (keeper.exitStatus().getAsInt() != DIVERGED) {
+            injection.violation(
+                    keeper, "ended with exit code " + keeper.exitStatus().getAsInt());
+        } else {
+            injection.note("it has exited");
+        }
+    }
+}

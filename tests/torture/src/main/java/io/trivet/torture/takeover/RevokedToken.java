@@ -1,0 +1,45 @@
+package io.trivet.torture.takeover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.torture.client.KvClient;
+import io.trivet.torture.client.Reply;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A token that may operate, and is revoked just before the majority is lost. It must neither plan a takeover, nor work after one. */
+record RevokedToken(String secret) {
+
+    /** Returns once the nodes that are going to be left have the revocation. */
+    static RevokedToken make(Sites sites) {
+        KvClient client = sites.lost().get(0).client();
+        Map<String, Object> wanted = Map.of("allow", List.of(Map.of("access", "operate")));
+        JsonNode token = Poll.untilPresent(
+                "a token",
+                Sites.PATIENCE,
+                () -> client.post("/v1/auth/tokens", wanted) instanceof Reply.Answered answer && answer.ok()
+                        ? Optional.of(answer.json())
+                        : Optional.empty());
+        String path = "/v1/auth/tokens/" + token.path("id").asText();
+        Poll.until(
+                "the token is revoked",
+                Sites.PATIENCE,
+                () -> client.call("DELETE", path).status() == 404);
+        for (NodeProcess node : sites.left()) {
+            Poll.until(
+                    node + " knows that",
+                    Sites.PATIENCE,
+                    () -> node.client().call("GET", path).status() == 404);
+        }
+        return new RevokedToken(token.path("token").asText());
+    }
+
+    /** What is wrong with the response of a node to a call with it. */
+    Optional<String> check(NodeProcess node, String path) {
+        return node.client().with(secret).call("GET", path).ok()
+                ? Optional.of(node + " has allowed " + path + " for a revoked token")
+                : Optional.empty();
+    }
+}
