@@ -141,7 +141,7 @@ spec:
         resources:
           requests: {storage: 10Gi}
 ---
-# A backup every hour, the newest 24 of them. The volume needs room for one more.
+# A backup every hour, the newest 24 of them. The volume needs room for two more.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
