@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Leader Completeness: a leader of this node's term, or a later one, has another term at an index that this node has applied.
+ *   <li>State Machine Safety: any leader has committed another entry at such an index.
  *   <li>Log Matching: the leader has other writes at the same index and term; see {@link EntryChecksum}.
  * </ul>
  *
@@ -46,6 +47,8 @@ final class DivergenceCheck {
     private final Log log;
     private final LongConsumer conflict;
     private final Runnable collision;
+    private final long termAtStart;
+    private volatile boolean hasHeardLeader;
 
     /**
      * @param conflict receives an applied index at which the leader has another term
@@ -55,11 +58,16 @@ final class DivergenceCheck {
         this.log = log;
         this.conflict = conflict;
         this.collision = collision;
+        this.termAtStart = log.currentTerm();
     }
 
     /** Whether JRaft may have the message. */
     boolean accepts(AppendEntriesRequest request) {
-        EntryChecksum checksum = EntryChecksum.in(request);
+        if (request.getTerm() < log.currentTerm()) {
+            return acceptsOfEarlierTerm(EntryChecksum.in(request, EntryChecksum.Of.COMMITTED));
+        }
+        hasHeardLeader = true;
+        EntryChecksum checksum = EntryChecksum.in(request, EntryChecksum.Of.PREVIOUS);
         long index = request.getPrevLogIndex();
         long last = log.lastIndex();
         // If the entry before is wrong, JRaft refuses these, and the leader probes: with data, but without entries.
@@ -77,6 +85,17 @@ final class DivergenceCheck {
                     && hasWrites(isWrite ? new EntryChecksum(index, entry.getTerm(), entry.getChecksum()) : null);
         }
         return agrees;
+    }
+
+    /**
+     * JRaft would depose this leader, and this node could win the election: then all that serve now would exit. So the node that returns
+     * compares what the leader has committed. A node that has had a leader leaves that to the other side, which learns its term.
+     */
+    private boolean acceptsOfEarlierTerm(@Nullable EntryChecksum committed) {
+        boolean returns = !hasHeardLeader && log.currentTerm() == termAtStart;
+        return !returns
+                || committed == null
+                || (hasTerm(Long.MAX_VALUE, committed.index(), committed.term()) && hasWrites(committed));
     }
 
     /** The same for a snapshot. Only its last entry can be compared. */

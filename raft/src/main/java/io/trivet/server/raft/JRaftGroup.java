@@ -49,9 +49,13 @@ final class JRaftGroup implements AutoCloseable {
         Node jraft = ElectionTimers.heldDuring(() -> group.start(false));
         check(jraft, applied);
         LogManager log = NodeLog.of(jraft);
-        // Releases up to 0.5.0 let a leader replace such entries.
-        if (applied >= log.getFirstLogIndex() && log.getTerm(applied) != appliedTerm) {
-            throw new DivergedException(folder);
+        if (applied >= log.getFirstLogIndex()) {
+            long loggedTerm = log.getTerm(applied);
+            if (loggedTerm == 0) {
+                throw new IllegalStateException("the entry " + applied + " of the raft log cannot be read");
+            } else if (loggedTerm != appliedTerm) { // releases up to 0.5.0 let a leader replace such entries
+                throw new DivergedException(folder);
+            }
         }
         LearnerStart.complete(jraft);
         return jraft;

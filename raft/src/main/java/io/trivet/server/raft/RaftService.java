@@ -43,6 +43,7 @@ import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
@@ -213,6 +214,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     scheduler,
                     (index, term) -> {
                         storage.awaitSynced(index, term);
+                        storage.health().apply().start();
                         appliedFile.write(index, term);
                     },
                     storage.health().apply(),
@@ -251,6 +253,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     config.limits().maxInflightWrites(),
                     config.raft().electionTimeout());
             leadership.onSuccession(writes::leaderChanged);
+            leadership.onSuccession(() -> timer.execute(() -> signTerm(leadership, sender)));
             ClusterAdmin admin = ClusterAdmin.open(context, level, sender, memberThread);
             BooleanSupplier stopped = () -> writes.isStopping() || applier.isHalted();
             Reads reads = Reads.open(
@@ -305,6 +308,17 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             storage.space().start();
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
             return new RaftService(this, writes, log, admin, context, reports);
+        }
+
+        /**
+         * Has a new leader append an entry with its clock, which changes nothing. Two leaders of one term would otherwise have equal logs
+         * until a client writes, and {@link DivergenceCheck} could not tell them apart. A cluster's first term has the entry with its level.
+         */
+        private void signTerm(Leadership leadership, JRaftSender sender) {
+            if (leadership.isEstablished() && store.appliedIndex() > 0) {
+                sender.proposeHere(
+                        new Command.Compact(0), Deadline.after(config.raft().electionTimeout(), scheduler));
+            }
         }
 
         /** Everything that starts later reads members, tokens, revision and time from the store. */

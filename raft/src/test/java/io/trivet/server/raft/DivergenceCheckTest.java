@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.ByteString;
 import io.trivet.server.raft.peer.EntryChecksum;
+import io.trivet.server.raft.peer.EntryChecksum.Of;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -88,8 +89,8 @@ class DivergenceCheckTest implements DivergenceCheck.Log {
         assertTrue(check.accepts(append(4, 5, 4)));
         assertTrue(check.accepts(append(4, 9, 4)));
         assertTrue(check.accepts(append(4, 0, 0, 1, 1, 2, 2, 4, 4)));
-        assertTrue(check.accepts(new EntryChecksum(4, 2, OWN_WRITES).addTo(append(4, 4, 2))));
-        assertTrue(check.accepts(new EntryChecksum(5, 4, 1).addTo(append(4, 5, 4))));
+        assertTrue(check.accepts(new EntryChecksum(4, 2, OWN_WRITES).addTo(append(4, 4, 2), Of.PREVIOUS)));
+        assertTrue(check.accepts(new EntryChecksum(5, 4, 1).addTo(append(4, 5, 4), Of.PREVIOUS)));
         assertTrue(check.accepts(snapshot(2, 1)) && check.accepts(snapshot(9, 4)));
         assertEquals(List.of(), found);
     }
@@ -118,9 +119,22 @@ class DivergenceCheckTest implements DivergenceCheck.Log {
         AppendEntriesRequest.Builder resent = append(3, 4, 2, 3).toBuilder();
         resent.getEntriesBuilder(0).setChecksum(1);
 
-        assertFalse(check.accepts(new EntryChecksum(5, 3, 1).addTo(append(3, 5, 3))));
+        assertFalse(check.accepts(new EntryChecksum(5, 3, 1).addTo(append(3, 5, 3), Of.PREVIOUS)));
         assertFalse(check.accepts(resent.build()));
 
         assertEquals(List.of("collision", "collision"), found);
+    }
+
+    @Test
+    void when_aLeaderOfAnEarlierTermHasCommittedOtherEntries_then_onlyANodeThatReturnsGivesWay() {
+        AppendEntriesRequest probe = append(1, 2, 1);
+        AppendEntriesRequest other = new EntryChecksum(7, 1, 1).addTo(probe, Of.COMMITTED);
+
+        assertTrue(check.accepts(new EntryChecksum(2, 1, OWN_WRITES).addTo(probe, Of.COMMITTED)));
+        assertFalse(check.accepts(other));
+        assertTrue(check.accepts(append(3, 5, 3)));
+        assertTrue(check.accepts(other));
+
+        assertEquals(List.of("conflict at 4"), found);
     }
 }

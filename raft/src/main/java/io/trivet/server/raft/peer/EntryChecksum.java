@@ -15,7 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record EntryChecksum(long index, long term, long checksum) {
 
-    private static final int FIELD = 100;
+    /** Which of the leader's entries it is. */
+    public enum Of {
+        /** The last one before those of the message. */
+        PREVIOUS(100),
+        /** The last one that is committed. */
+        COMMITTED(101);
+
+        private final int field;
+
+        Of(int field) {
+            this.field = field;
+        }
+    }
 
     /** How many of Raft's own entries are passed over. Those of two leaders are the same, but writes have the leader's clock. */
     private static final int MAX_PASSED = 16;
@@ -36,20 +48,21 @@ public record EntryChecksum(long index, long term, long checksum) {
     }
 
     /** Null when the request has none. */
-    public static @Nullable EntryChecksum in(AppendEntriesRequest request) {
-        List<Long> values = request.getUnknownFields().getField(FIELD).getFixed64List();
+    public static @Nullable EntryChecksum in(AppendEntriesRequest request, Of which) {
+        List<Long> values = request.getUnknownFields().getField(which.field).getFixed64List();
         return values.size() == 3 ? new EntryChecksum(values.get(0), values.get(1), values.get(2)) : null;
     }
 
-    public AppendEntriesRequest addTo(AppendEntriesRequest request) {
+    public AppendEntriesRequest addTo(AppendEntriesRequest request, Of which) {
         UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
                 .addFixed64(index)
                 .addFixed64(term)
                 .addFixed64(checksum)
                 .build();
         return request.toBuilder()
-                .setUnknownFields(
-                        UnknownFieldSet.newBuilder().addField(FIELD, field).build())
+                .setUnknownFields(request.getUnknownFields().toBuilder()
+                        .addField(which.field, field)
+                        .build())
                 .build();
     }
 

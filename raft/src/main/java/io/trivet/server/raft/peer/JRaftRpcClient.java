@@ -132,7 +132,7 @@ final class JRaftRpcClient implements RpcClient {
                         && acceptedIn.getOrDefault(endpoint, 0L) < entries.getTerm()
                 ? entries
                 : null;
-        ask(endpoint, first == null ? request : withChecksum(first), timeoutMillis, (answer, failure) -> {
+        ask(endpoint, first == null ? request : withChecksums(first), timeoutMillis, (answer, failure) -> {
             boolean isAccepted = answer instanceof AppendEntriesResponse response && response.getSuccess();
             if (isAccepted && first != null && first.hasData()) { // a heartbeat may name no entry
                 acceptedIn.merge(endpoint, first.getTerm(), Math::max);
@@ -144,9 +144,14 @@ final class JRaftRpcClient implements RpcClient {
         });
     }
 
-    private AppendEntriesRequest withChecksum(AppendEntriesRequest request) {
-        EntryChecksum checksum = EntryChecksum.upTo(request.getPrevLogIndex(), Objects.requireNonNull(source)::entry);
-        return checksum == null ? request : checksum.addTo(request);
+    private AppendEntriesRequest withChecksums(AppendEntriesRequest request) {
+        AppendEntriesRequest first = withChecksum(request, request.getPrevLogIndex(), EntryChecksum.Of.PREVIOUS);
+        return withChecksum(first, request.getCommittedIndex(), EntryChecksum.Of.COMMITTED);
+    }
+
+    private AppendEntriesRequest withChecksum(AppendEntriesRequest request, long index, EntryChecksum.Of which) {
+        EntryChecksum checksum = EntryChecksum.upTo(index, Objects.requireNonNull(source)::entry);
+        return checksum == null ? request : checksum.addTo(request, which);
     }
 
     private static boolean isFewEntries(Object request) {

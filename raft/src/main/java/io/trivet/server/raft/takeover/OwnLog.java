@@ -83,10 +83,12 @@ public final class OwnLog {
      * The members as the log has them, with this node. Without a leader that may be more than the store knows. Blocks while it reads
      * the entries between the two, once for each end of the log.
      */
-    synchronized Membership members() {
-        if (hasLeader()) {
-            return withSelf(context.members().current());
-        }
+    Membership members() {
+        return hasLeader() ? withSelf(context.members().current()) : loggedMembers();
+    }
+
+    /** The same, also for a lone voter that has just elected itself, and has not applied its log yet. */
+    synchronized Membership loggedMembers() {
         LogId last = log.getLastLogId(false);
         if (!last.equals(membersAt)) {
             LogTail tail = LogTail.read(log, last.getIndex(), store);

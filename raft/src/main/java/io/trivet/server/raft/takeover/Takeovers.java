@@ -70,7 +70,7 @@ public final class Takeovers implements AutoCloseable {
      */
     public void start(OwnLog ownLog, Runnable leaveRaft) {
         log = ownLog;
-        monitor.askAll(ownLog.members()).join();
+        monitor.askAll(ownLog.loggedMembers()).join();
         Succession.requireIncluded(folder);
         succession.noted().thenRun(leaveRaft);
         succession.whenDone(State.LEFT_OUT, () -> fatal.removed(Succession.leftOut(folder)));
