@@ -58,7 +58,7 @@ public final class AppliedFile implements AutoCloseable {
 
     private static int checksum(ByteBuffer content) {
         CRC32C sum = new CRC32C();
-        sum.update(content.array(), 0, SUMMED_BYTES);
+        sum.update(content.slice(0, SUMMED_BYTES));
         return (int) sum.getValue();
     }
 

@@ -9,6 +9,7 @@ import static io.trivet.torture.it.Steps.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -100,22 +102,24 @@ class DamagedFileIT {
             NodeProcess damaged = cluster.nodes().get(0);
             NodeProcess other = cluster.nodes().get(1);
             put(damaged, KEY, VALUE);
-            assertEquals(VALUE, get(damaged, KEY));
+            // Entries that write no record: a compaction would find the damage first.
+            Runnable entry = () -> other.client().delete("absent", WriteOptions.PLAIN);
+            SnapshotFiles.awaitMore(List.of(damaged), 3, entry);
             Restarts.terminate(List.of(damaged));
             flipInValue(damaged.dataDir().resolve("store"));
             Clusters.revive(cluster);
             lead(damaged);
 
-            IntStream.range(0, 20).forEach(i -> put(other, "a", "v" + i));
+            IntStream.range(0, 20).forEach(i -> entry.run());
 
-            assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+            assertExits(damaged, STORAGE_FAILED, ".sst");
             put(other, KEY, "new");
         }
     }
 
     /** The new member has no vote yet, so the others need that of the damaged leader. */
     @Test
-    void when_theLeadersSnapshotIsDamaged_then_aNewMemberGetsAnother() {
+    void when_theLeadersSnapshotIsDamaged_then_aNewMemberGetsAnother(@TempDir Path folder) throws IOException {
         ClusterSpec spec = ClusterSpec.of("damaged-snapshot", 3).with("raft.snapshot_log_entries", "20");
         try (LocalCluster cluster = Clusters.start(spec)) {
             NodeProcess damaged = cluster.nodes().get(0);
@@ -124,7 +128,9 @@ class DamagedFileIT {
             lead(damaged);
             put(damaged, KEY, VALUE);
             SnapshotFiles.awaitMore(List.of(damaged), 2, () -> put(damaged, "a", "v"));
-            flipInValue(SnapshotFiles.newestStore(damaged));
+            Path snapshot = SnapshotFiles.newestStore(damaged);
+            unlinkFromStore(DataFiles.largestTable(snapshot).orElseThrow(), folder);
+            flipInValue(snapshot);
 
             replaced.kill9();
             replace(replaced, other);
@@ -134,6 +140,11 @@ class DamagedFileIT {
             put(replaced, KEY, "new");
             assertEquals("new", get(other, KEY));
         }
+    }
+
+    /** As when the store has compacted the file since. Otherwise the store may be the first to find the damage. */
+    private static void unlinkFromStore(Path table, Path temporary) throws IOException {
+        Files.move(Files.copy(table, temporary.resolve("table")), table, StandardCopyOption.REPLACE_EXISTING);
     }
 
     @Test

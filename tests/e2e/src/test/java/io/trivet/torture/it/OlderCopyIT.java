@@ -21,6 +21,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** B is put back to an earlier copy, and forms a quorum with C. Only A has the write that B has forgotten. */
 class OlderCopyIT {
@@ -30,16 +32,22 @@ class OlderCopyIT {
 
     /** Stops C, writes, has A go away, and puts B back. */
     private static void forget(LocalCluster cluster, Consumer<NodeProcess> goAway) {
+        forget(cluster, List.of(), goAway);
+    }
+
+    /** @param leaders the nodes that lead one after the other while C is away; B and C forget their terms */
+    private static void forget(LocalCluster cluster, List<NodeProcess> leaders, Consumer<NodeProcess> goAway) {
         NodeProcess a = cluster.nodes().get(0);
         NodeProcess b = cluster.nodes().get(1);
         NodeProcess c = cluster.nodes().get(2);
-        lead(a);
+        lead(leaders.size() % 2 == 0 ? a : b);
         put(a, "owner", "ann");
         assertEquals("ann", get(b, "owner"));
         b.kill9();
         DataFiles.keepCopy(b);
         Clusters.revive(cluster);
         c.kill9();
+        leaders.forEach(Steps::lead);
         put(a, "owner", "bob");
         assertEquals("bob", get(a, "owner"));
         goAway.accept(a);
@@ -112,6 +120,25 @@ class OlderCopyIT {
             a.resume();
 
             assertNeverServes(a);
+        }
+    }
+
+    /** B and C elect a leader in a term that A had, or in an earlier one. No client writes there. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    @Tag("release:disks")
+    void when_termsAreForgottenToo_then_itIsTheReturningNodeThatExits(int terms) {
+        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("older-copy-terms-" + terms, 3))) {
+            NodeProcess a = cluster.nodes().get(0);
+            List<NodeProcess> leaders = IntStream.range(0, terms)
+                    .mapToObj(i -> cluster.nodes().get((terms - 1 - i) % 2))
+                    .toList();
+            forget(cluster, leaders, NodeProcess::kill9);
+
+            a.start();
+
+            assertNeverServes(a);
+            cluster.others(a).forEach(node -> assertEquals("ann", get(node, "owner")));
         }
     }
 }

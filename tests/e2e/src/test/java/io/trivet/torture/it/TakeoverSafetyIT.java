@@ -55,6 +55,8 @@ class TakeoverSafetyIT {
     }
 
     private static String takeOver(LocalCluster cluster, NodeProcess node, List<NodeProcess> lost) {
+        Poll.until(
+                node + " runs", Clusters.PATIENCE, () -> node.client().cluster().isPresent());
         String output =
                 new Sites(cluster, lost, List.of(node)).takeOver(node).checked().output();
         System.out.print(output.indent(2));
@@ -245,7 +247,7 @@ class TakeoverSafetyIT {
                     (Reply.Answered) observer.client().post(PLAN, Map.of("lost", List.of(voter.id())));
             assertTrue(halfReplaced.text().contains("node2 could not restart"), halfReplaced::text);
             assertFalse(
-                    Files.readString(observer.dataDir().resolve("node.json")).contains("takeover"));
+                    Files.readString(observer.dataDir().resolve("node.json")).contains("\"takeover\""));
         }
     }
 
@@ -267,10 +269,6 @@ class TakeoverSafetyIT {
             long revision = Restarts.revision(cluster);
             cluster.killAll();
             survivor.start();
-            Poll.until(
-                    survivor + " runs",
-                    Clusters.PATIENCE,
-                    () -> survivor.client().cluster().isPresent());
 
             String output = takeOver(cluster, survivor, List.of(voter));
 

@@ -12,9 +12,12 @@ import java.util.Optional;
 /** A token that may operate, and is revoked just before the majority is lost. It must neither plan a takeover, nor work after one. */
 record RevokedToken(String secret) {
 
-    /** Returns once the nodes that are going to be left have the revocation. */
-    static RevokedToken make(Sites sites) {
+    /** Returns once the nodes that are going to be left have the revocation. Empty if the cluster asks for no tokens. */
+    static Optional<RevokedToken> make(Sites sites) {
         KvClient client = sites.lost().get(0).client();
+        if (client.with("unknown").call("GET", "/v1/cluster").ok()) {
+            return Optional.empty();
+        }
         Map<String, Object> wanted = Map.of("allow", List.of(Map.of("access", "operate")));
         JsonNode token = Poll.untilPresent(
                 "a token",
@@ -33,7 +36,7 @@ record RevokedToken(String secret) {
                     Sites.PATIENCE,
                     () -> node.client().call("GET", path).status() == 404);
         }
-        return new RevokedToken(token.path("token").asText());
+        return Optional.of(new RevokedToken(token.path("token").asText()));
     }
 
     /** What is wrong with the response of a node to a call with it. */

@@ -62,8 +62,11 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
         }
     }
 
-    /** Adds the nodes that are going to be left. No store has them on disk for some time. */
+    /** Adds the nodes that are going to be left. No store has them on disk for some time. Does nothing the second time. */
     public void complete() {
+        if (left.get(0).alive()) {
+            return;
+        }
         Optional<Links> links = cluster.links();
         left.forEach(node -> cluster.join(node, links.isPresent(), PATIENCE));
         if (links.isPresent()) {

@@ -90,7 +90,7 @@ public final class TakeoverRun {
             load.awaitAcknowledged(WRITES, Sites.PATIENCE);
             Poll.pause(options.length());
             sites.complete();
-            RevokedToken revoked = RevokedToken.make(sites);
+            Optional<RevokedToken> revoked = RevokedToken.make(sites);
             Poll.pause(RATE_WINDOW);
             promised = sites.left().stream()
                     .flatMap(node -> node.client().cluster().stream())
@@ -104,8 +104,8 @@ public final class TakeoverRun {
                 kills.once();
             }
             NodeProcess asked = sites.left().get(random.nextInt(sites.left().size()));
-            CompletableFuture<Optional<String>> planned =
-                    CompletableFuture.supplyAsync(() -> revoked.check(asked, "/v1/cluster/takeover"), threads);
+            CompletableFuture<Optional<String>> planned = CompletableFuture.supplyAsync(
+                    () -> revoked.flatMap(token -> token.check(asked, "/v1/cluster/takeover")), threads);
             long start = System.nanoTime();
             CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> command.accept(asked), threads);
             awaitWrite(asked, ended);
@@ -113,7 +113,7 @@ public final class TakeoverRun {
             ended.join();
             stopped.join();
             planned.join().ifPresent(violations::add);
-            revoked.check(asked, "/v1/cluster").ifPresent(violations::add);
+            revoked.flatMap(token -> token.check(asked, "/v1/cluster")).ifPresent(violations::add);
             print("%,d writes a second before the cut", rate());
             print(
                     "a write is acknowledged %.1f s after the command's start, %.1f s after the cut",
