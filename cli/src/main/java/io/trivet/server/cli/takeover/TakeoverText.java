@@ -34,7 +34,7 @@ public final class TakeoverText {
         takeover.lost().stream()
                 .filter(takeover.reasons()::containsKey)
                 .forEach(id -> lines.add(
-                        "  " + id + ": " + Text.line(takeover.reasons().get(id))));
+                        "  " + id + ": " + Text.line(takeover.reasons().getOrDefault(id, ""))));
         lines.add("Writes that only the lost members have will be missing.");
         return lines;
     }
