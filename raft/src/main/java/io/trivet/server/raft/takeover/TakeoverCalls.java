@@ -28,15 +28,20 @@ final class TakeoverCalls {
 
     private static final byte[] NOTHING = {};
 
+    /** {@link PeerTransport#ask} in a node. */
+    interface Transport {
+        CompletableFuture<PeerResponse> ask(Address to, Kind kind, byte[] body, Deadline deadline);
+    }
+
     private final Scheduler scheduler;
-    private final PeerTransport transport;
+    private final Transport transport;
     private final Address self;
     private final BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here;
 
     /** @param here answers for this node, which may not reach its own address from behind NAT */
     TakeoverCalls(
             Scheduler scheduler,
-            PeerTransport transport,
+            Transport transport,
             Address self,
             BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
         this.scheduler = scheduler;

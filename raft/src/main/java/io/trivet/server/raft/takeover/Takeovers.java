@@ -54,7 +54,7 @@ public final class Takeovers implements AutoCloseable {
         surveys = scheduler.pool("trivet-survey", 1, MAX_WAITING_SURVEYS);
         disk = scheduler.timer("trivet-takeover");
         TakeoverCalls calls =
-                new TakeoverCalls(scheduler, transport, config.self().raft(), this::answer);
+                new TakeoverCalls(scheduler, transport::ask, config.self().raft(), this::answer);
         succession = new Succession(folder, calls, disk, fatal);
         coordinator = new Coordinator(
                 scheduler, folder, members, () -> Objects.requireNonNull(log).members(), calls, succession);

@@ -1,0 +1,68 @@
+package io.trivet.server.raft.takeover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.raft.peer.PeerRequest.Kind;
+import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class SurveyTest {
+    private static final Formation OWN = new Formation("own", List.of());
+
+    /** The port of the silent one is open, as that of a frozen process is. */
+    @Test
+    void when_oneMemberIsSilent_then_anotherThatRestartsIsAskedAgain() throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+            Member silent = member("silent", frozen.getLocalPort());
+            Member restarting = member("restarting", closedPort());
+            NodeIdentity identity =
+                    new NodeIdentity("restarting", "c", "of restarting", NodeIdentity.EMPTY, State.MEMBER, OWN);
+            AtomicInteger asked = new AtomicInteger();
+            TakeoverCalls.Transport transport = (to, kind, body, deadline) -> {
+                if (to.port() == frozen.getLocalPort()) {
+                    return deadline.bound(new CompletableFuture<>(), () -> new IllegalStateException("timed out"));
+                }
+                return kind == Kind.PRESENCE && asked.incrementAndGet() > 1
+                        ? CompletableFuture.completedFuture(PeerResponse.ok(Takeovers.presenceAtStart(identity)))
+                        : CompletableFuture.failedFuture(new IOException("refused"));
+            };
+            TakeoverCalls calls = new TakeoverCalls(
+                    SystemScheduler.INSTANCE,
+                    transport,
+                    Address.parse("self:1"),
+                    (kind, body) -> new CompletableFuture<>());
+            Membership known = new Membership(5, List.of(silent, restarting), List.of());
+
+            Survey.Result found =
+                    Survey.run(SystemScheduler.INSTANCE, calls, new Witnesses(OWN, "of self", known), null);
+
+            assertEquals(List.of("restarting"), found.starting());
+            assertEquals(Map.of("silent", "timed out"), found.troubles());
+            assertEquals(List.of(), found.unwilling());
+        }
+    }
+
+    private static int closedPort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static Member member(String id, int port) {
+        return new Member(id, "of " + id, "127.0.0.1:" + port, id + ":2");
+    }
+}
