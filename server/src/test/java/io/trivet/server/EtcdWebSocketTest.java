@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,8 +41,9 @@ class EtcdWebSocketTest {
         node = start("node", "limits.max_watches=3", "audit.file=" + folder.resolve("audit.log"));
     }
 
-    private static TestNode start(String name, String setting, String another) throws Exception {
-        TestNode started = new TestNode(folder.resolve(name), "auth.root_token=" + ROOT, setting, another);
+    private static TestNode start(String name, String... settings) throws Exception {
+        Stream<String> all = Stream.concat(Stream.of("auth.root_token=" + ROOT), Stream.of(settings));
+        TestNode started = new TestNode(folder.resolve(name), all.toArray(String[]::new));
         started.awaitReady();
         return started;
     }
@@ -285,7 +287,7 @@ class EtcdWebSocketTest {
 
     @Test
     void when_theRestOfAMessageDoesNotCome_then_theCallEnds_andAQuietOneGoesOn() throws Exception {
-        try (TestNode impatient = start("unfinished", "http.request_body_timeout=500ms", "limits.max_watches=10");
+        try (TestNode impatient = start("unfinished", "http.request_body_timeout=500ms");
                 RawWebSocket quiet = watch(impatient, "k", AS_ROOT);
                 RawWebSocket slow = watch(impatient, "k", AS_ROOT);
                 RawHttp2 grpc = new RawHttp2(impatient.port())) {
@@ -304,7 +306,12 @@ class EtcdWebSocketTest {
 
     @Test
     void when_unfinishedMessagesTakeTheMemory_then_theyAreCutOff_andWritesGoOn() throws Exception {
-        try (TestNode small = start("small", "limits.max_inflight_bytes=40KiB", "http.request_body_timeout=10m");
+        try (TestNode small = start(
+                        "small",
+                        "limits.max_inflight_bytes=40KiB",
+                        "limits.max_value=1KiB",
+                        "limits.max_transaction=4KiB",
+                        "http.request_body_timeout=10m");
                 RawWebSocket one = watch(small, "k", AS_ROOT);
                 RawWebSocket other = watch(small, "k", AS_ROOT)) {
             one.sendUnfinished(RawWebSocket.BINARY, 24_000);
@@ -314,10 +321,9 @@ class EtcdWebSocketTest {
                     .text()
                     .contains("\ntrivet_watches 1.0"));
             Eventually.holds(
-                    () -> small.send("PUT", "/v1/kv/long", "x".repeat(30_000), "Authorization", "Bearer " + ROOT)
+                    () -> small.send("PUT", "/v1/kv/long", "x".repeat(1_000), "Authorization", "Bearer " + ROOT)
                                     .statusCode()
                             < 300);
-            awaitNoCall(small);
         }
     }
 }

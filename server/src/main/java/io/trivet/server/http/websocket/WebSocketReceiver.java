@@ -59,7 +59,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         try {
             StreamSourceFrameChannel message = channel.receive();
             if (message != null) {
-                new Reception(channel).handleEvent(message);
+                new Reception(channel, message).handleEvent(message);
             }
         } catch (IOException e) {
             IoUtils.safeClose(channel);
@@ -113,18 +113,20 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
     private final class Reception implements ChannelListener<StreamSourceFrameChannel> {
 
         private final WebSocketChannel channel;
+        private final StreamSourceFrameChannel message;
         private final UnfinishedMessage counted;
         private @Nullable ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES);
 
-        Reception(WebSocketChannel channel) {
+        Reception(WebSocketChannel channel, StreamSourceFrameChannel message) {
             this.channel = channel;
+            this.message = message;
             this.counted = new UnfinishedMessage(limits, channel.getIoThread(), this::refuse);
         }
 
         @Override
-        public void handleEvent(StreamSourceFrameChannel message) {
+        public void handleEvent(StreamSourceFrameChannel readable) {
             try {
-                while (bytes != null && read(message, bytes)) {
+                while (bytes != null && read(bytes)) {
                     // until there is nothing more
                 }
             } catch (IOException e) {
@@ -134,13 +136,12 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         }
 
         /** Returns whether there may be more to read at once. */
-        private boolean read(StreamSourceFrameChannel message, ByteBuffer into) throws IOException {
+        private boolean read(ByteBuffer into) throws IOException {
             int count = message.read(into);
             if (into.position() > maxBytes) {
                 refuse(CloseMessage.MSG_TOO_BIG, "a message has at most " + maxBytes + " bytes");
             } else if (count < 0) {
                 end();
-                message.suspendReads();
                 handle(channel, message.getType(), into.flip());
             } else if (!into.hasRemaining()) {
                 bytes = ByteBuffer.allocate(Math.min(2 * into.capacity(), maxBytes + 1))
@@ -170,6 +171,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
 
         private void end() {
             bytes = null;
+            message.suspendReads(); // or Undertow calls this listener for ever, for bytes that it does not take
             counted.finished();
             unfinished.remove(this);
         }
