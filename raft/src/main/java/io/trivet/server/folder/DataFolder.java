@@ -403,7 +403,8 @@ public final class DataFolder implements AutoCloseable {
                 + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
                 + " --data-dir " + root
                 + " (docs/backup.md, \"A node has writes that the cluster lacks\"). Then move that"
-                + " directory away, and run bin/trivet member replace " + identity.nodeId();
+                + " directory away, run bin/trivet member replace " + identity.nodeId()
+                + " --wait 0, and start the node";
     }
 
     private static DataFolderException refused(String message, @Nullable Throwable cause) {

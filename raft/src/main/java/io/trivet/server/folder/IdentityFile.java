@@ -25,6 +25,8 @@ final class IdentityFile {
     private static final Set<String> WITHOUT_CHECKSUM =
             Set.of("format", "node_id", "cluster_id", "instance", "origin", "state", "formation");
 
+    private static final String ADVICE = "; replace the node (docs/members.md)";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private IdentityFile() {}
@@ -58,9 +60,9 @@ final class IdentityFile {
             }
             return NodeIdentity.decode(bytes);
         } catch (JacksonException e) {
-            throw new DataFolderException("the file " + file + " is damaged: it is not JSON", e);
+            throw new DataFolderException("the file " + file + " is damaged: it is not JSON" + ADVICE, e);
         } catch (IOException e) {
-            throw new DataFolderException("the file " + file + " is damaged: " + e.getMessage(), e);
+            throw new DataFolderException("the file " + file + " is damaged: " + e.getMessage() + ADVICE, e);
         }
     }
 

@@ -27,6 +27,7 @@ import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.DamageNote;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -183,6 +184,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
 
         RaftService start(Consumer<String> waiting) throws InterruptedException {
             recoverStore();
+            recallDamage();
             LogFork.complete(folder, store);
             network.listen();
             memberThread.execute(new ReachableCheck(config));
@@ -328,6 +330,16 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             } catch (IOException e) {
                 throw new UncheckedIOException("the raft log cannot be opened: " + Disk.reason(e), e);
             }
+        }
+
+        private void recallDamage() {
+            DamageNote note = new DamageNote(folder);
+            try {
+                note.verify(storage.health()::damaged);
+            } catch (IOException e) {
+                throw new UncheckedIOException("the table files cannot be read: " + Disk.reason(e), e);
+            }
+            storage.health().whenDamaged(note::write);
         }
 
         private void monitorDisk(RaftContext context, ClusterAdmin admin) {

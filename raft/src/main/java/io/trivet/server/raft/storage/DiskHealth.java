@@ -8,11 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether this node's disk hangs, is slow, or has damaged a file. Thread-safe; nothing waits for the disk. */
+/** Whether this node's disk hangs, is slow, or has damaged a file. Thread-safe; only {@link #damaged} waits for the disk. */
 public final class DiskHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
@@ -29,6 +30,8 @@ public final class DiskHealth {
     private final AtomicLongArray syncNanos = new AtomicLongArray(SYNCS);
     private final AtomicLong syncs = new AtomicLong();
     private final AtomicReference<@Nullable DamagedException> damage = new AtomicReference<>();
+
+    private volatile Consumer<DamagedException> listener = found -> {};
 
     public DiskHealth(Scheduler scheduler) {
         log = new Stopwatch(scheduler);
@@ -71,11 +74,19 @@ public final class DiskHealth {
 
     /** A file of the store or of a snapshot is damaged. It was found before any request needed it. */
     public void damaged(DamagedException found) {
+        if (damage.get() == null) {
+            listener.accept(found); // before the node may exit for it
+        }
         if (damage.compareAndSet(null, found)) {
             LOG.error(
                     "this node's data is damaged, and it exits as soon as the others are a quorum without it: {}",
                     found.getMessage());
         }
+    }
+
+    /** @param noted runs on the thread that finds the first damage, which has just read the disk */
+    public void whenDamaged(Consumer<DamagedException> noted) {
+        listener = noted;
     }
 
     /** The first that was found; null without any. */

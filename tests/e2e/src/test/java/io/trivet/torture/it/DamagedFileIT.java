@@ -86,6 +86,9 @@ class DamagedFileIT {
 
             cluster.nodes().get(2).start();
             assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+
+            damaged.start(); // as a service manager does
+            assertExits(damaged, STORAGE_FAILED, ".sst");
         }
     }
 
