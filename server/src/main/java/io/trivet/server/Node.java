@@ -17,6 +17,7 @@ import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.membership.NotAdmittedException;
 import io.trivet.server.raft.membership.RemovedException;
+import io.trivet.server.raft.storage.DamageNote;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
@@ -113,10 +114,11 @@ public final class Node implements AutoCloseable {
         return config.withMaxConnections(connections);
     }
 
-    private synchronized void startParts(FatalErrorHandler fatal) throws StartupException, InterruptedException {
+    private synchronized void startParts(FatalErrorHandler exit) throws StartupException, InterruptedException {
         Names.cacheBriefly();
         ConfiguredFiles.check(config);
         DataFolder folder = opened(openFolder());
+        FatalErrorHandler fatal = new DamageNote(folder).before(exit);
         long started = scheduler.nanoTime();
         Metrics metrics = opened(new Metrics());
         metrics.addProcess(Version.current());
@@ -180,7 +182,7 @@ public final class Node implements AutoCloseable {
         LOG.info("{} has started", config.nodeId());
         raft.takeovers().restartBy(() -> ConfiguredFiles.obstacle(config), () -> {
             ExecutorService thread = scheduler.pool("trivet-restart", 1);
-            thread.execute(() -> restart(fatal));
+            thread.execute(() -> restart(exit));
             thread.shutdown();
         });
     }

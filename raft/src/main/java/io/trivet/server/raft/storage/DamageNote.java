@@ -6,10 +6,13 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
 import io.trivet.statemachine.storage.TableFiles;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +31,32 @@ public final class DamageNote {
         this.file = folder.raft().resolve("damaged");
     }
 
+    /** A handler that first writes the note, if the node halts for damage. */
+    public FatalErrorHandler before(FatalErrorHandler fatal) {
+        return new FatalErrorHandler() {
+            @Override
+            public void halt(String message, @Nullable Throwable cause) {
+                for (Throwable each = cause; each != null; each = each.getCause()) {
+                    if (each instanceof DamagedException found) {
+                        write(found);
+                        break;
+                    }
+                }
+                fatal.halt(message, cause);
+            }
+
+            @Override
+            public void removed(String message) {
+                fatal.removed(message);
+            }
+        };
+    }
+
+    /** Does not sync, as the node may have to exit at once. */
     public void write(DamagedException found) {
-        try {
-            Disk.replace(file, (found.getMessage() + "\n").getBytes(StandardCharsets.UTF_8));
+        try (FileChannel note = Disk.createFile(
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            note.write(StandardCharsets.UTF_8.encode(found.getMessage() + "\n"));
         } catch (IOException e) {
             LOG.warn("cannot write {}: {}", file, Disk.reason(e));
         }

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,26 @@ class ClusterCommandIT {
         assertEquals("cluster: node1 has stopped\ncluster: node3 has stopped\n", stop.output());
         cluster("wipe").checked();
         assertFalse(Files.exists(root.resolve("data/node2/store")));
+    }
+
+    @Test
+    @Tag("release:scripts")
+    void when_aNodeThatWasLeftOutIsReplaced_then_itsDataIsKept() throws IOException {
+        checkout = Checkout.withServer(root);
+        cluster("start").checked();
+        cluster("stop", "node1", "node2").checked();
+        String node3 = "127.0.0.1:" + checkout.ports().get(5);
+        checkout.run("bin/trivet", "takeover", "--yes", "--lost", "node1,node2", "--endpoint", node3)
+                .checked();
+
+        assertSays(0, "moved the data of node1 to data/node1/aside-", cluster("replace", "node1"));
+
+        try (Stream<Path> files = Files.find(
+                root.resolve("data/node1"),
+                2,
+                (file, attributes) -> file.toString().matches(".*/aside-.*/(node.json|raft|store)"))) {
+            assertEquals(3, files.count());
+        }
     }
 
     /** {@code ps} is no help: it may be missing, or cut its lines. */

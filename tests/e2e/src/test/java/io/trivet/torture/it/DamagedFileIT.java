@@ -13,14 +13,17 @@ import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.fault.disk.DataFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,9 +46,17 @@ class DamagedFileIT {
             .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
             .toString();
 
+    /** A store that runs may compact the file meanwhile. */
     private static void flipInValue(Path store) {
-        Path table = DataFiles.largestTable(store).orElseThrow();
-        DataFiles.flip(table, table.toFile().length() / 2, 0);
+        Poll.until("a bit is flipped", Clusters.PATIENCE, () -> {
+            Path table = DataFiles.largestTable(store).orElseThrow();
+            try {
+                DataFiles.flip(table, table.toFile().length() / 2, 0);
+                return DataFiles.largestTable(store).equals(Optional.of(table));
+            } catch (UncheckedIOException e) {
+                return false;
+            }
+        });
     }
 
     @Test
@@ -57,8 +68,8 @@ class DamagedFileIT {
             String[] save = {"snapshot", "save", folder.toString(), "--keep", "1"};
             trivet(damaged, save).checked();
             List<Path> good = list(folder);
+            lead(sound);
             flipInValue(damaged.dataDir().resolve("store"));
-            cluster.nodes().get(2).kill9();
 
             Tool refused = trivet(damaged, save);
 
@@ -75,17 +86,15 @@ class DamagedFileIT {
                     "--endpoint",
                     damaged.http().toString());
 
-            assertTrue(saved.checked().messages().contains("is damaged"), saved::toString);
+            assertTrue(saved.checked().messages().contains("asking the next node"), saved::toString);
             Tool.project(
                             Clusters.PATIENCE,
                             "bin/snapshot",
                             "verify",
                             list(folder).get(0).toString())
                     .checked();
-            put(sound, "quorum", "the damaged node is still needed for it");
-
-            cluster.nodes().get(2).start();
-            assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+            put(sound, "later", "a node whose compaction has found the damage exits at this write");
+            assertExits(damaged, STORAGE_FAILED, ".sst");
 
             damaged.start(); // as a service manager does
             assertExits(damaged, STORAGE_FAILED, ".sst");
