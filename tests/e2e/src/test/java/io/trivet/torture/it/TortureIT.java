@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs of {@code bin/torture}, and a check of what they recorded. The short ones always have the same faults, so that a build tells of
@@ -63,10 +65,16 @@ class TortureIT {
         torture(Seed.announce("TortureIT", 6), "--seconds", "18", "--faults", "clock-days,http2-clients");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"older-copy", "bitflip-lead"})
     @Tag("release:disks")
-    void when_aNodeForgetsOrADamagedOneLeads_then_everyCheckHolds() throws Exception {
-        torture(Seed.announce("TortureIT", 1), "--seconds", "42", "--faults", "older-copy,bitflip-lead");
+    void when_aNodeForgetsOrADamagedOneLeads_then_everyCheckHolds(String fault) throws Exception {
+        Path report = torture(Seed.announce("TortureIT", 1), "--seconds", "23", "--faults", fault);
+
+        assertTrue(
+                Files.readString(report.resolve("report.html"))
+                        .matches("(?s).*it (has exited|ran on).*|(?s).*has replaced its data.*"),
+                "the fault did not strike");
     }
 
     /** Returns the folder of the report. */

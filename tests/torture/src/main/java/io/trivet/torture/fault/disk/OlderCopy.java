@@ -10,6 +10,9 @@ import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,8 +78,8 @@ public final class OlderCopy extends DataFault {
 
     private static void writeUnseen(NodeProcess keeper, NodeProcess forgetful) {
         List<Integer> ports = LoopbackPorts.pick(2);
-        keeper.start(List.of("--set", "http.listen=" + keeper.http().getHost() + ":" + ports.get(0)));
-        forgetful.start(List.of("--set", "http.listen=" + forgetful.http().getHost() + ":" + ports.get(1)));
+        String keepers = startAt(keeper, ports.get(0));
+        String forgetfuls = startAt(forgetful, ports.get(1));
         KvClient client = keeper.client().at(ports.get(0));
         try {
             write(client, "bob");
@@ -85,6 +88,30 @@ public final class OlderCopy extends DataFault {
         } finally {
             keeper.kill9();
             forgetful.kill9();
+            configure(keeper, keepers);
+            configure(forgetful, forgetfuls);
+        }
+    }
+
+    /** Starts a node with another HTTP port, and returns its configuration from before. */
+    private static String startAt(NodeProcess node, int port) {
+        try {
+            String usual = Files.readString(node.config());
+            configure(
+                    node,
+                    usual.replace(node.http().getAuthority() + '"', node.http().getHost() + ":" + port + '"'));
+            node.start();
+            return usual;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void configure(NodeProcess node, String text) {
+        try {
+            Files.writeString(node.config(), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
