@@ -123,8 +123,6 @@ class TakeoverSafetyIT {
             List<NodeProcess> voters = cluster.others(observer);
             voters.forEach(NodeProcess::kill9);
             String output = takeOver(cluster, observer, voters);
-            assertTrue(
-                    output.contains("node1: cannot connect to " + voters.get(0).raft()), output);
 
             for (NodeProcess voter : voters) {
                 voter.start();
@@ -135,6 +133,8 @@ class TakeoverSafetyIT {
                                 .filter(line -> line.endsWith(" has started"))
                                 .count());
             }
+            assertTrue(
+                    output.contains("node1: cannot connect to " + voters.get(0).raft()), output);
         }
     }
 

@@ -13,20 +13,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Thousands of WebSockets stop in the middle of a message, at a node with a small heap. */
 @Tag("release:memory")
 class UnfinishedMessagesIT {
 
-    private static final int CONNECTIONS = 4_000;
-    private static final int MESSAGE_BYTES = 24_000;
+    private static final int CONNECTIONS = 6_200;
+    private static final int MESSAGE_BYTES = 26_200;
     private static final String HANDSHAKE =
             "GET /v3/watch HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: upgrade\r\n"
                     + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n";
 
-    @Test
-    void when_theyWouldFillTheHeap_then_theNodeGoesOnWriting() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_theyWouldFillTheHeap_then_theNodeGoesOnWriting(boolean isText) throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try (LocalCluster cluster =
                 Clusters.start(ClusterSpec.of("unfinished-messages", 1).withJavaOptions("-Xmx128m"))) {
@@ -34,7 +36,7 @@ class UnfinishedMessagesIT {
             for (int i = 0; i < CONNECTIONS; i++) {
                 Socket socket = new Socket(node.http().getHost(), node.http().getPort());
                 sockets.add(socket);
-                sendUnfinished(socket, i % 2 == 0);
+                sendUnfinished(socket, isText);
             }
 
             Steps.put(node, "k", "v".repeat(100_000));

@@ -59,6 +59,7 @@ public final class DataFiles {
         node.destroyData();
         try {
             Files.move(copy(node), node.dataDir());
+            DurableData.keepAll(node.dataDir());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -76,6 +76,11 @@ public final class DurableData implements Preload {
         }
     }
 
+    /** Has all that is in the data folder now count as durable, as after a power loss. */
+    static void keepAll(Path dataDir) throws IOException {
+        deleteTree(notes(dataDir.toAbsolutePath().normalize()));
+    }
+
     private static Path notes(Path data) {
         return data.resolveSibling(data.getFileName() + ".durable");
     }
