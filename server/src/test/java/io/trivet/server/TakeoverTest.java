@@ -163,8 +163,9 @@ class TakeoverTest extends ChangingCluster {
         awaitVoters("b2");
         assertEquals("v", read("b2", "k"));
         start("b1", "a1", "b1");
-        start("a1", "a1");
-        assertTrue(removed("b1").contains("consists of b2.") && removed("a1").contains("consists of b2."));
+        assertTrue(removed("b1").contains("consists of b2."));
+        start("a1", "a1"); // not earlier, or it may hear of the first takeover from b1
+        assertTrue(removed("a1").contains("consists of b2."));
     }
 
     @Test
