@@ -134,7 +134,7 @@ class HttpWireTest {
             "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\nContent-Length: 3\r\n\r\n0\r\n\r\n"
         }) {
             try (RawHttp http = new RawHttp(node.port())) {
-                http.send(garbage);
+                http.sendUntilRefused(garbage);
             }
             assertServes();
         }

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -49,6 +50,15 @@ final class RawHttp implements AutoCloseable {
     void send(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
         socket.getOutputStream().flush();
+    }
+
+    /** Sends bytes, of which the server need not take all: it may close the connection after the first. */
+    void sendUntilRefused(String bytes) throws IOException {
+        try {
+            send(bytes);
+        } catch (SocketException refused) {
+            socket.close();
+        }
     }
 
     /** Closes this side of the connection. */
