@@ -12,14 +12,18 @@ import java.util.List;
 /**
  * A file of the log: records one after another, followed by zeros, which are written ahead. So a sync of records only
  * changes bytes that the file already has, and neither its size nor its place on the disk. It does not have to wait for
- * the file system's journal, nor for what others write at the same time.
+ * the file system's journal, nor for what others write at the same time. Ahead of long appends the zeros are a hole instead: to write
+ * each byte twice would take longer than the journal does.
  *
  * <p>Written by one thread, read by any. A thread that is interrupted while it reads or writes closes the file; a
  * running node does not interrupt such threads.
  */
 final class Segment implements Closeable {
     private static final int ZEROS_AHEAD = 1 << 20;
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZEROS_AHEAD);
+    private static final int LONG_APPEND_BYTES = 16 << 10;
+
+    /** One page. Linux caches a longer write as one folio, all of which each later sync has to look at. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10);
 
     private final Path path;
     private final int number;
@@ -39,7 +43,7 @@ final class Segment implements Closeable {
         FileChannel file = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
         Segment segment = new Segment(path, number, file);
-        segment.extend(ZEROS_AHEAD);
+        segment.extend(ZEROS.capacity(), false);
         return segment;
     }
 
@@ -105,7 +109,7 @@ final class Segment implements Closeable {
         }
         int next = Math.addExact(end, bytes);
         if (next >= size) {
-            extend((long) next + ZEROS_AHEAD);
+            extend((long) next + ZEROS_AHEAD, bytes >= LONG_APPEND_BYTES);
         }
         write(out.flip(), end);
         sync();
@@ -115,10 +119,12 @@ final class Segment implements Closeable {
     /**
      * Writes zeros ahead and syncs them before any record is written there. So if a file ends with its last record, or
      * within it, it was cut off.
+     *
+     * @param sparse whether to write only the last one
      */
-    private void extend(long to) throws IOException {
-        for (long position = size; position < to; position += ZEROS_AHEAD) {
-            write(ZEROS.slice(0, (int) Math.min(ZEROS_AHEAD, to - position)), position);
+    private void extend(long to, boolean sparse) throws IOException {
+        for (long position = sparse ? to - 1 : size; position < to; position += ZEROS.capacity()) {
+            write(ZEROS.slice(0, (int) Math.min(ZEROS.capacity(), to - position)), position);
         }
         sync();
         size = to;

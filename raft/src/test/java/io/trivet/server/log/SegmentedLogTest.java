@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SegmentedLogTest {
@@ -99,6 +101,24 @@ class SegmentedLogTest {
             }
         }
         assertEquals(null, found.read(next));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void when_appendsAreLong_then_eachByteIsWrittenOnce() throws IOException {
+        int appends = 40;
+        try (SegmentedLog made = open()) {
+            long before = writtenByThisThread();
+            for (int index = 1; index <= appends; index++) {
+                made.append(List.of(record(index, MIB / 4)));
+            }
+            assertEquals(1, (writtenByThisThread() - before) / (appends * MIB / 4.0), 0.01);
+        }
+    }
+
+    private static long writtenByThisThread() throws IOException {
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/thread-self/io")).get(1).replace("wchar: ", ""));
     }
 
     @Test
