@@ -69,7 +69,14 @@ final class JRaftOptions {
     }
 
     private static RaftOptions raftOptions(NodeConfig config) {
-        RaftOptions options = new RaftOptions();
+        RaftOptions options = new RaftOptions() {
+            // JRaft asks this before each checksum, also on threads where nothing else of ours runs.
+            @Override
+            public boolean isEnableLogEntryChecksum() {
+                SlicedCrc64.useOnThisThread();
+                return super.isEnableLogEntryChecksum();
+            }
+        };
         options.setSyncMeta(true); // otherwise the node could lose its vote in a power failure and vote twice
         options.setEnableLogEntryChecksum(true);
         options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
