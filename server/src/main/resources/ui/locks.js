@@ -65,7 +65,7 @@ const old = () => element('p', { class: 'notice failure', role: 'status' },
   'This list may be old: this node has no leader, or is behind. Without a leader no lock is granted, and none ends.')
 
 const listOf = ({ locks, more, complete }, prefix) => [
-  !complete && note('Some locks may be missing: too many records expire for the node to look at all. Enter the beginning of a name.'),
+  !complete && note('Some locks may be missing: there are too many for the node to look at all. Enter the beginning of a name.'),
   locks.length ? element('ul', { id: 'held', class: 'locks' }, locks.map(entry))
     : complete && note(prefix ? 'No lock with such a name is held.' : 'No lock is held, and no election runs.',
       ' Programs take locks with POST /v1/locks/{key}, or with etcd’s API; they appear here by themselves.'),

@@ -3,6 +3,7 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.backup.Progress;
 import io.trivet.server.backup.Restore;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -184,7 +185,7 @@ class OlderReleaseTest {
     @Test
     void when_itsBackupIsRestored_then_nothingIsMissing() throws Exception {
         NodeConfig config = ConfigLoader.load(null, List.of("data_dir=" + folder.resolve("restored")));
-        new Restore(config, 1_000L, false, false, "test").run(folder.resolve("backup.trivet"), bytes -> {});
+        new Restore(config, 1_000L, false, false, "test").run(folder.resolve("backup.trivet"), Progress.NONE);
         try (Store store = Store.open(config.dataDir().resolve("store"), config.clusterId(), SMALL)) {
             assertEquals(REVISION + 1_000, store.revision());
             assertEquals(1, store.level());

@@ -306,7 +306,14 @@ public final class Node implements AutoCloseable {
             throws StartupException {
         try {
             return new BackupService(
-                    scheduler, raft.log(), store, folder.backup(), Version.current(), raft::damaged, metrics);
+                    scheduler,
+                    raft.log(),
+                    store,
+                    folder.backup(),
+                    Version.current(),
+                    raft.digests(),
+                    raft::damaged,
+                    metrics);
         } catch (StoreException e) {
             throw new StartupException(ExitCode.STORAGE, String.valueOf(e.getMessage()), e);
         }

@@ -35,10 +35,13 @@ final class StoreMetrics {
         figure("trivet.store.block.cache.bytes", "Blocks of table files in memory", StoreFigures::blockCacheBytes);
         rowCache("hit", Store::rowCacheHits);
         rowCache("miss", Store::rowCacheMisses);
-        figure("trivet.store.tables.bytes", "Table files that make up the present state", StoreFigures::tableBytes);
+        figure(
+                "trivet.store.tables.bytes",
+                "Table files and blob files that make up the present state",
+                StoreFigures::tableBytes);
         figure(
                 "etcd.mvcc.db.total.size.in.bytes",
-                "Table files that make up the present state",
+                "Table files and blob files that make up the present state",
                 StoreFigures::tableBytes);
         metrics.gauge(
                 "etcd.server.quota.backend.bytes",

@@ -14,9 +14,14 @@ import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.expiry.Lease;
+import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.expiry.LockIndex;
+import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
+import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -26,11 +31,8 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.KeptOutcomes;
 import io.trivet.statemachine.storage.KeyRecord;
-import io.trivet.statemachine.storage.Lease;
-import io.trivet.statemachine.storage.Leases;
-import io.trivet.statemachine.storage.LockWaiters;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
@@ -55,6 +57,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final PublishedState published;
     private final KeptOutcomes outcomes;
     private final Leases leases;
+    private final LongValues values;
     private final Locking locking;
     private final Tokens tokens;
     private final Map<ByteBuffer, Row> changed = new HashMap<>();
@@ -65,6 +68,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private Membership membership;
     private int level;
     private long now;
+
+    /** Of the long values that {@link #changes} supersede. They are not in the batch, but are read for listeners. */
+    private long supersededBytes;
+
     private boolean flushes;
 
     private @Nullable TokenVersion token;
@@ -83,6 +90,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         this.locking = new Locking(this, waiters);
         this.database = database;
         this.latest = latest;
+        this.values = new LongValues(database);
         this.published = published;
         this.state = published.state();
         this.membership = published.membership();
@@ -212,11 +220,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** Puts a row in the place of one that says the same of its key, but for how long it stays. Takes no revision. */
-    void replace(byte[] key, byte[] row) {
-        leases.replaced(batch, key, currentRow(key), row);
-        batch.put(Family.LATEST, key, row);
-        changed.put(ByteBuffer.wrap(key), new Row(key, row));
+    /** Puts a whole row in the place of one that says the same of its key, but for how long it stays. Takes no revision. */
+    void replace(byte[] key, byte[] whole) {
+        byte[] previous = Objects.requireNonNull(currentRow(key));
+        setRow(key, previous, LongValues.inPlaceOf(previous, whole));
     }
 
     /** The first record of a key. */
@@ -247,20 +254,28 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return RecordCodec.encode(leases.withLifetime(
                 record,
                 lifetime,
-                replaced != null && RecordCodec.expires(replaced) ? RecordCodec.decode(replaced) : null));
+                replaced != null && RecordCodec.expires(replaced) ? RecordCodec.decodeWithoutValue(replaced) : null));
     }
 
     private void write(
-            Kind kind, byte[] key, byte @Nullable [] previous, byte @Nullable [] row, long revision, int ordinal) {
+            Kind kind, byte[] key, byte @Nullable [] previous, byte @Nullable [] whole, long revision, int ordinal) {
         Change change = new Change(kind, key, previous);
         change.write(batch, revision, ordinal);
-        changes.add(new KeyChange(revision, ordinal, change, row));
+        supersededBytes += previous == null ? 0 : RecordCodec.bytesApart(previous);
+        changes.add(new KeyChange(revision, ordinal, change, whole));
+        setRow(key, previous, whole != null && level >= Level.SIXTH_RELEASE ? values.put(batch, whole) : whole);
+    }
+
+    private void setRow(byte[] key, byte @Nullable [] previous, byte @Nullable [] row) {
         if (row == null) {
             batch.delete(Family.LATEST, key);
         } else {
             batch.put(Family.LATEST, key, row);
         }
         leases.replaced(batch, key, previous, row);
+        if (level >= Level.SIXTH_RELEASE) {
+            LockIndex.replaced(batch, key, previous, row);
+        }
         changed.put(ByteBuffer.wrap(key), new Row(key, row));
     }
 
@@ -271,6 +286,18 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         Row row = changed.get(wrapped);
         row = row != null ? row : lookedUp.get(wrapped);
         return row != null ? row.bytes() : latest.get(key);
+    }
+
+    @Override
+    public KeyRecord record(byte[] row) {
+        return values.record(row);
+    }
+
+    /** Goes on with the index of the locks from before {@link Level#SIXTH_RELEASE}; see {@link #isWritten}. */
+    void indexOlderLocks() {
+        if (level >= Level.SIXTH_RELEASE) {
+            LockIndex.addOlder(database, batch);
+        }
     }
 
     @Override
@@ -359,7 +386,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Raises the revision and forgets the past, all of which must be in the database; see {@link #isWritten}. */
     void rebase(long bump) {
-        state = Rebase.into(batch, state, leases, level, bump);
+        state = Rebase.into(database, batch, state, leases, level, bump);
     }
 
     /** @param keysMore how many keys more the store holds from this revision on */
@@ -382,9 +409,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
                 .bytes();
     }
 
-    /** How much {@link #write} would write. */
+    /** How much memory {@link #write} would take. */
     long bytes() {
-        return batch.bytes();
+        return batch.bytes() + supersededBytes;
     }
 
     /** Makes everything decided so far visible, and starts anew from there. */
@@ -400,12 +427,14 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         published.publish(membership);
         published.publishLevel(level);
         published.publish(leases.time());
-        published.publish(state, changes);
+        published.publish(state, changes, values);
         outcomes.written();
         leases.written();
+        values.written();
         batch.reset();
         changed.clear();
         changes = new ArrayList<>();
+        supersededBytes = 0;
         if (flushes) {
             flushes = false;
             database.flush();

@@ -3,17 +3,19 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.expiry.ExpiryAudit;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.ExpiryAudit;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.Keys;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.SupersededValues;
 import io.trivet.statemachine.storage.Version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,8 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Audit {
     private final View view;
     private final StoreState state;
+    private final LongConsumer progress;
 
     /** Whether revision 1 may be that of a store without any write. */
     private final boolean mayBeginEmpty;
@@ -47,8 +52,16 @@ final class Audit {
     private long superseded;
     private long changes;
     private long noted;
+    private long readBytes;
 
-    Audit(View view) {
+    /** The sum of the fingerprints of the long values that the records have. */
+    private long longValues;
+
+    private long supersededValues;
+
+    /** @param progress receives how many bytes of records and values are read so far */
+    Audit(View view, LongConsumer progress) {
+        this.progress = progress;
         this.view = view;
         this.state = Meta.state(view);
         this.mayBeginEmpty = Meta.level(view) >= Level.THIRD_RELEASE;
@@ -63,6 +76,7 @@ final class Audit {
         require(keys == state.keys(), "it has " + keys + " keys and counts " + state.keys());
         auditChanges();
         auditHistory();
+        auditValues();
         return new AuditReport(state.revision(), state.compactedRevision(), keys, superseded, changes);
     }
 
@@ -80,7 +94,9 @@ final class Audit {
 
     /** Checks a record, current or superseded, against the change that wrote it, if that is kept. */
     private void auditRecord(byte[] key, byte[] row) {
-        KeyRecord record = RecordCodec.decode(row);
+        KeyRecord record = RecordCodec.decodeWithoutValue(row);
+        longValues += RecordCodec.isValueApart(row) ? fingerprint(LongValues.key(row), RecordCodec.bytesApart(row)) : 0;
+        read(row);
         long revision = record.modRevision();
         requireSound(key, record);
         require(revision <= state.revision(), "a record is newer than the store", key);
@@ -159,6 +175,12 @@ final class Audit {
             auditRecord(change.key(), previous);
             superseded++;
         }
+        if (previous != null && RecordCodec.isValueApart(previous)) {
+            byte[] note = view.get(Family.HISTORY, Keys.supersededValue(revision, ordinal));
+            boolean isNoted = Arrays.equals(note, SupersededValues.note(previous));
+            require(isNoted, "the value that revision " + revision + " superseded is not noted", change.key());
+            supersededValues++;
+        }
         if (!change.kind().leavesRecord()) {
             find(revision, ordinal); // it wrote no record that could be missing
         }
@@ -173,13 +195,45 @@ final class Audit {
 
     /** That it notes what it should was seen with the changes. */
     private void auditHistory() {
-        long rowsThere = 0;
-        try (Cursor rows = view.rows(Family.HISTORY)) {
+        require(
+                count(Family.HISTORY) == 2 * noted + supersededValues,
+                "its history notes changes that it does not have");
+    }
+
+    /** Reads them in the order of their files, and compares two sums: a look-up for each record would read the disk at random. */
+    private void auditValues() {
+        long there = 0;
+        try (Cursor rows = view.rows(Family.VALUES)) {
             for (; rows.hasRow(); rows.next()) {
-                rowsThere++;
+                byte[] value = rows.value();
+                there += fingerprint(rows.key(), value.length);
+                read(value);
             }
         }
-        require(rowsThere == 2 * noted, "its history notes changes that it does not have");
+        require(there == longValues, "its long values are not those of its records");
+    }
+
+    private static long fingerprint(byte[] key, int length) {
+        long hash = length;
+        for (byte next : key) {
+            hash = new SplittableRandom(hash + next).nextLong();
+        }
+        return hash;
+    }
+
+    private void read(byte[] bytes) {
+        readBytes += bytes.length;
+        progress.accept(readBytes);
+    }
+
+    private long count(Family family) {
+        long count = 0;
+        try (Cursor rows = view.rows(family)) {
+            for (; rows.hasRow(); rows.next()) {
+                count++;
+            }
+        }
+        return count;
     }
 
     private int distance(long revision) {

@@ -11,7 +11,7 @@ public interface ChangeListener {
     /** @param changes of one or more whole revisions, in their order; the list does not change any more */
     void changed(List<KeyChange> changes);
 
-    /** Whether it has use for changes now. Any thread; must not block. */
+    /** Whether it has use for changes now; otherwise it gets none. Any thread; must not block. */
     default boolean isAwaiting() {
         return true;
     }

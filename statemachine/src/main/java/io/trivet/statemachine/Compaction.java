@@ -8,11 +8,13 @@ import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.SupersededValues;
+import java.util.function.LongFunction;
 
 /**
  * Forgets what no readable revision can see. A change and the record that it superseded are needed only to read at an earlier
  * revision; they are one row, and all that go lie together, so they go at once. What {@code history} notes of them goes one by
- * one: the cost follows the number of deletions, and hardly that of writes. Runs on the apply thread.
+ * one, as do long values: the cost follows their number and that of deletions, and hardly that of other writes. Runs on the apply thread.
  */
 final class Compaction {
     private static final long MAX_REVISIONS = 2_000;
@@ -26,19 +28,19 @@ final class Compaction {
         this.published = published;
     }
 
-    /** The last revision up to the target that has few deletions before it; at least the next one. */
+    /** The last revision up to the target that has few deletions and long values before it; at least the next one. */
     static long step(View view, long target) {
         long first = Meta.state(view).compactedRevision() + 1;
-        long last = Math.min(target, first + MAX_REVISIONS);
-        int notes = 0;
-        try (Cursor rows = view.rows(Family.HISTORY, Keys.note(first), Keys.note(last + 1))) {
-            for (; rows.hasRow(); rows.next()) {
-                if (++notes > MAX_NOTES) {
-                    return Math.max(first, Keys.notedRevision(rows.key()) - 1);
-                }
-            }
+        long last = lastWithFewNotes(view, first, Math.min(target, first + MAX_REVISIONS), Keys::note);
+        return lastWithFewNotes(view, first, last, revision -> Keys.supersededValue(revision, 0));
+    }
+
+    /** @param notes where those of a revision begin */
+    private static long lastWithFewNotes(View view, long first, long last, LongFunction<byte[]> notes) {
+        try (Cursor rows = view.rows(Family.HISTORY, notes.apply(first), notes.apply(last + 1))) {
+            rows.skip(MAX_NOTES);
+            return rows.hasRow() ? Math.max(first, Keys.notedRevision(rows.key()) - 1) : last;
         }
-        return last;
     }
 
     /**
@@ -58,6 +60,7 @@ final class Compaction {
                 batch.delete(Family.HISTORY, Keys.history(notes.value(), Keys.notedRevision(notes.key())));
             }
             batch.delete(Family.HISTORY, Keys.note(first), Keys.note(end));
+            SupersededValues.delete(database, batch, first, end);
             batch.delete(Family.CHANGES, Keys.change(first, 0), Keys.change(end, 0));
             Meta.putState(batch, goal);
             database.write(batch);

@@ -3,10 +3,10 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.KeyRecord;
-import io.trivet.statemachine.storage.Lease;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,6 +42,7 @@ final class Expiration {
 
     /** Ends what is over; all of it must be in the database. */
     Outcome expire(Command.Expire expire) {
+        batch.indexOlderLocks();
         batch.expireTokens();
         expireRecords(expire.keys());
         for (long id : expire.leases()) {
@@ -67,7 +68,7 @@ final class Expiration {
         TreeMap<byte[], KeyDraft> over = new TreeMap<>(Arrays::compareUnsigned);
         forEach(keys, MAX_BYTES, key -> {
             byte[] row = batch.currentRow(key);
-            KeyRecord record = row != null && RecordCodec.expires(row) ? RecordCodec.decode(row) : null;
+            KeyRecord record = row != null && RecordCodec.expires(row) ? RecordCodec.decodeWithoutValue(row) : null;
             ExpiryTime expiry =
                     record == null ? null : record.expiryAt(batch.leases().time());
             if (row == null || record == null || expiry == null) {
@@ -75,8 +76,8 @@ final class Expiration {
             } else if (batch.leases().isOver(expiry)) {
                 over.put(key, deleted(key, row, true));
             } else if (!expiry.equals(record.expiry())) {
-                batch.replace(key, RecordCodec.encode(record.withExpiry(expiry)));
-                bytes += row.length;
+                batch.replace(key, RecordCodec.encode(batch.record(row).withExpiry(expiry)));
+                bytes += RecordCodec.wholeBytes(row);
             }
         });
         change(over.values());
@@ -102,7 +103,7 @@ final class Expiration {
     }
 
     private KeyDraft deleted(byte[] key, byte[] row, boolean expired) {
-        bytes += key.length + row.length;
+        bytes += key.length + RecordCodec.wholeBytes(row);
         KeyDraft draft = new KeyDraft(key, row);
         draft.row = null;
         draft.expired = expired;

@@ -4,14 +4,14 @@ import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
+import io.trivet.statemachine.expiry.Lease;
+import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
-import io.trivet.statemachine.storage.Lease;
-import io.trivet.statemachine.storage.Leases;
-import io.trivet.statemachine.storage.LockWaiters;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.Version;
 import java.util.Arrays;
@@ -47,7 +47,7 @@ final class Locking {
         if (row == null) {
             return grant(lock.key(), request);
         }
-        KeyRecord record = RecordCodec.decode(row);
+        KeyRecord record = batch.record(row);
         Holder holder = record.holder();
         if (holder != null && Arrays.equals(holder.ticket(), request.ticket())) {
             waiters.remove(batch.batch(), lock.key(), request.ticket()); // if it was handed over
@@ -100,7 +100,7 @@ final class Locking {
         if (!isHeld(renew.key(), renew.fencingToken())) {
             return rejected(Reason.LOCK_LOST);
         }
-        KeyRecord record = RecordCodec.decode(Objects.requireNonNull(batch.currentRow(renew.key())));
+        KeyRecord record = batch.record(Objects.requireNonNull(batch.currentRow(renew.key())));
         if (renew.ttlMillis() > 0) {
             return setExpiry(renew.key(), record, new Lifetime.Ttl(renew.ttlMillis()), renew.ttl());
         } else if (record.lease() != 0 && batch.token() != null) {

@@ -1,11 +1,12 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
-import io.trivet.statemachine.storage.Leases;
+import io.trivet.statemachine.storage.GarbageCollector;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowCache;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -13,7 +14,8 @@ import io.trivet.statemachine.storage.StoreState;
 import java.nio.file.Path;
 
 /** An open database with what reads it and what applies to it: what {@link Store} swaps as a whole. */
-record OpenStore(Database database, PublishedState published, Applier applier, Reader reader) {
+record OpenStore(
+        Database database, PublishedState published, Applier applier, Reader reader, GarbageCollector collector) {
 
     /** Makes a store without a key, on disk when this returns. */
     static void create(Path folder, String clusterId, StoreOptions options) {
@@ -43,7 +45,7 @@ record OpenStore(Database database, PublishedState published, Applier applier, R
     static OpenStore open(Path folder, String clusterId, StoreOptions options, RowCache rows) {
         Database database = Database.open(folder, options);
         try {
-            return of(database, clusterId, rows);
+            return of(database, clusterId, options, rows);
         } catch (RuntimeException | Error e) {
             database.close();
             throw e;
@@ -51,14 +53,19 @@ record OpenStore(Database database, PublishedState published, Applier applier, R
     }
 
     /** Reads the state that a database has. */
-    static OpenStore of(Database database, String clusterId, RowCache rows) {
+    static OpenStore of(Database database, String clusterId, StoreOptions options, RowCache rows) {
         StoreState state = Meta.open(database, clusterId);
         Leases leases = new Leases(database);
         PublishedState published =
                 new PublishedState(state, Meta.membership(database), Meta.level(database), leases.time());
         CurrentRecords latest = new CurrentRecords(database, rows);
         Applier applier = new Applier(database, latest, published, leases);
-        return new OpenStore(database, published, applier, new Reader(database, latest, published));
+        return new OpenStore(
+                database,
+                published,
+                applier,
+                new Reader(database, latest, published),
+                new GarbageCollector(database, options));
     }
 
     /** @throws StoreException when applying failed before */

@@ -4,6 +4,7 @@ import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.storage.ClusterTime;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.List;
 
@@ -53,11 +54,21 @@ final class PublishedState {
         this.state = state;
     }
 
-    /** Publishes the state that these changes lead to. */
-    void publish(StoreState state, List<KeyChange> changes) {
+    /**
+     * Publishes the state that these changes lead to.
+     *
+     * @param values has those that the changes superseded, which are read only if a listener has use for them
+     */
+    void publish(StoreState state, List<KeyChange> changes, LongValues values) {
         this.state = state;
-        if (!changes.isEmpty()) {
-            listeners.forEach(listener -> listener.changed(changes));
+        List<KeyChange> whole = null;
+        for (ChangeListener listener : listeners) {
+            if (!changes.isEmpty() && listener.isAwaiting()) {
+                whole = whole != null
+                        ? whole
+                        : changes.stream().map(change -> change.whole(values)).toList();
+                listener.changed(whole);
+            }
         }
     }
 

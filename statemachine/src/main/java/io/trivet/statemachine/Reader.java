@@ -1,13 +1,14 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.Found;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.ExpiryRows;
 import io.trivet.statemachine.storage.History;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.util.Objects;
@@ -30,11 +31,12 @@ final class Reader {
     /**
      * Reads the newest record. A record that is found was the key's from its modRevision up to the moment of the look-up,
      * which is not before the revision published earlier: the higher of the two is a revision at which it was current.
-     * An absent key does not say since when it is absent, so a batch that came between sends it the slow way.
+     * An absent key does not say since when it is absent, so a batch that came between sends it the slow way. So does a
+     * long value that was superseded and compacted since its row was read.
      */
     Read read(byte[] key) {
         long before = published.state().revision();
-        Read read = withExpiry(read(before, latest.get(key)), true);
+        Read read = withExpiry(read(before, latest.get(key), true), true);
         return read == null ? readInView(key) : read;
     }
 
@@ -42,7 +44,7 @@ final class Reader {
     @Nullable Read tryRead(byte[] key, boolean files) {
         long before = published.state().revision();
         Found found = files ? new Found(latest.get(key)) : latest.tryGet(key);
-        return found == null ? null : withExpiry(read(before, found.row()), files);
+        return found == null ? null : withExpiry(read(before, found.row(), files), files);
     }
 
     /** Gives a record its expiry as it is now; null where that takes a file that it may not read. */
@@ -56,18 +58,30 @@ final class Reader {
         return null;
     }
 
-    private @Nullable Read read(long before, byte @Nullable [] row) {
-        KeyRecord record = decoded(row);
-        if (record != null) {
-            return new Read(Math.max(before, record.modRevision()), record);
+    private @Nullable Read read(long before, byte @Nullable [] row, boolean files) {
+        if (row == null) {
+            return published.announcedRevision() == before ? new Read(before, null) : null;
         }
-        return published.announcedRevision() == before ? new Read(before, null) : null;
+        KeyRecord record = record(row, files);
+        return record == null ? null : new Read(Math.max(before, record.modRevision()), record);
+    }
+
+    /** Null where its value is not there any more, or takes a file that it may not read. */
+    private @Nullable KeyRecord record(byte[] row, boolean files) {
+        if (!RecordCodec.isValueApart(row)) {
+            return RecordCodec.decode(row);
+        }
+        byte[] key = LongValues.key(row);
+        Found found = files ? new Found(database.get(Family.VALUES, key)) : database.tryGet(Family.VALUES, key);
+        byte[] value = found == null ? null : found.row();
+        return value == null ? null : LongValues.record(row, value);
     }
 
     private Read readInView(byte[] key) {
         try (View view = database.view()) {
             long revision = Meta.state(view).revision();
-            KeyRecord record = decoded(view.get(Family.LATEST, key));
+            byte[] row = view.get(Family.LATEST, key);
+            KeyRecord record = row == null ? null : new LongValues(view).record(row);
             return new Read(revision, record == null ? null : ExpiryRows.withExpiry(view, published.time(), record));
         }
     }
@@ -84,13 +98,13 @@ final class Reader {
             return new PastRead.Future(newest);
         }
         byte[] row = history.rowAt(key, latest.get(key), revision);
+        KeyRecord record = row == null ? null : record(row, true);
         long compacted = published.state().compactedRevision();
-        return revision < compacted
-                ? new PastRead.Compacted(compacted)
-                : new PastRead.At(Objects.requireNonNull(withExpiry(new Read(revision, decoded(row)), true)));
-    }
-
-    private static @Nullable KeyRecord decoded(byte @Nullable [] row) {
-        return row == null ? null : RecordCodec.decode(row);
+        if (revision < compacted) {
+            return new PastRead.Compacted(compacted);
+        } else if (row != null && record == null) {
+            throw LongValues.lost(row);
+        }
+        return new PastRead.At(Objects.requireNonNull(withExpiry(new Read(revision, record), true)));
     }
 }

@@ -8,16 +8,19 @@ import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.KeptOutcomes;
+import io.trivet.statemachine.storage.DatabaseFiles;
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.RowCache;
 import io.trivet.statemachine.storage.StoreFigures;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.SupersededValues;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -309,7 +312,7 @@ public final class Store implements AutoCloseable {
     public void replaceWith(Path checkpointDirectory) {
         run(OpenStore::requireHealthy);
         prepare(checkpointDirectory);
-        live.database().stopReclaiming();
+        live.database().files().stopReclaiming();
         inUse.writeLock().lock();
         try {
             requireOpen();
@@ -350,18 +353,27 @@ public final class Store implements AutoCloseable {
         OpenStore.clear(live.database(), clusterId);
         rows.clear();
         listeners.clear();
-        live = OpenStore.of(live.database(), clusterId, rows);
+        live = OpenStore.of(live.database(), clusterId, options, rows);
         live.published().listen(listeners);
     }
 
     /** Gives back the disk space of some deleted rows. Any thread; may take long, and ends early when the store is closed or replaced. */
     public void reclaim() {
-        run(live -> live.database().reclaim());
+        run(live -> live.database().files().reclaim());
+    }
+
+    /**
+     * Does a step that gives back the disk space of deleted long values. One thread at a time; may take seconds.
+     *
+     * @return whether there may be another step
+     */
+    public boolean collectGarbage(Urgency urgency) {
+        return use(live -> live.collector().step(urgency));
     }
 
     /** Has no compaction begin that may write more than so many bytes. Any thread. */
     public void limitCompactions(long bytes) {
-        run(live -> live.database().limitCompactions(bytes));
+        run(live -> live.database().files().limitCompactions(bytes));
     }
 
     /** Whether a write with this idempotency key was done, and may still be known. Any thread. */
@@ -371,13 +383,18 @@ public final class Store implements AutoCloseable {
 
     /** What the store's files and buffers take now. Any thread; takes about a millisecond. */
     public StoreFigures figures() {
-        return use(live -> live.database().figures());
+        return use(live -> live.database().files().figures());
     }
 
-    /** How many bytes the past takes, in files and in memory. Any thread. */
-    public long pastBytes() {
-        return use(
-                live -> live.database().bytes(Family.HISTORY) + live.database().bytes(Family.CHANGES));
+    /** Whether the past takes more than so many bytes, in files and in memory. Any thread. */
+    public boolean isPastLongerThan(long bytes) {
+        return use(live -> {
+            DatabaseFiles files = live.database().files();
+            long left = bytes - files.bytes(Family.HISTORY) - files.bytes(Family.CHANGES);
+            try (View view = live.database().view()) {
+                return SupersededValues.bytes(view, left) > left;
+            }
+        });
     }
 
     /** How many look-ups of current records, since the start, were in the cache of short ones. Any thread. */
@@ -393,7 +410,7 @@ public final class Store implements AutoCloseable {
     /** Puts everything applied on disk and frees everything native. A second call does nothing. */
     @Override
     public void close() {
-        live.database().stopReclaiming();
+        live.database().files().stopReclaiming();
         inUse.writeLock().lock();
         try {
             if (!closed) {

@@ -3,7 +3,7 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
-import io.trivet.statemachine.storage.TableFiles;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ final class StoreFolder {
     void stage(Path checkpoint) {
         attempt("copy " + checkpoint, () -> {
             Disk.deleteTree(staging);
-            TableFiles.copyDatabase(checkpoint, staging);
+            ImmutableFiles.copyDatabase(checkpoint, staging);
             Files.deleteIfExists(staging.resolve(CheckpointManifest.FILE_NAME));
         });
     }

@@ -8,6 +8,9 @@ import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.expiry.ExpiryRows;
+import io.trivet.statemachine.expiry.ExpiryRows.Due;
+import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -19,14 +22,12 @@ import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.ExpiryRows;
-import io.trivet.statemachine.storage.ExpiryRows.Due;
-import io.trivet.statemachine.storage.Lease;
 import io.trivet.statemachine.storage.Meta;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,14 @@ public final class StoreView {
     private final View view;
     private final PublishedState published;
     private final ClusterTime time;
+    private final LongConsumer progress;
 
     StoreView(View view, PublishedState published) {
+        this(view, published, bytes -> {});
+    }
+
+    private StoreView(View view, PublishedState published, LongConsumer progress) {
+        this.progress = progress;
         this.view = view;
         this.published = published;
         this.time = published.time();
@@ -64,7 +71,7 @@ public final class StoreView {
                 .run(transaction);
     }
 
-    /** Lists locks with their holders and waiters. Looks at the records that expire, as many as the query allows. */
+    /** Lists locks with their holders and waiters. Looks at as many candidates as the query allows. */
     public LockList locks(LockQuery query) {
         return LockLister.list(view, time, published.accounts(), query);
     }
@@ -121,24 +128,34 @@ public final class StoreView {
         return Compaction.step(view, target);
     }
 
+    /** The same view, whose {@link #digest} and {@link #audit} tell how many bytes they have read so far. */
+    public StoreView withProgress(LongConsumer read) {
+        return new StoreView(view, published, read);
+    }
+
     /** SHA-256 over all rows of all families: equal stores have equal digests. Reads everything. */
     public byte[] digest() {
         MessageDigest digest = Sha256.digest();
+        long bytes = 0;
         for (Family family : Family.values()) {
-            update(digest, family.rocksName());
+            if (family != Family.VALUES) { // so that a store without long values has the digest that it had before them
+                update(digest, family.rocksName());
+            }
             try (Cursor rows = view.rows(family)) {
                 for (; rows.hasRow(); rows.next()) {
-                    update(digest, rows.key());
-                    update(digest, rows.value());
+                    bytes += update(digest, rows.key()) + update(digest, rows.value());
+                    progress.accept(bytes);
                 }
             }
         }
         return digest.digest();
     }
 
-    private static void update(MessageDigest digest, byte[] bytes) {
+    /** Returns how many bytes these are. */
+    private static long update(MessageDigest digest, byte[] bytes) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));
         digest.update(bytes);
+        return bytes.length;
     }
 
     /**
@@ -148,6 +165,6 @@ public final class StoreView {
      * @throws StoreException when they do not; its message names the first disagreement
      */
     public AuditReport audit() {
-        return new Audit(view).run();
+        return new Audit(view, progress).run();
     }
 }

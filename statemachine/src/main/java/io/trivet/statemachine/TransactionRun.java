@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
+import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -18,7 +19,6 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.KeyRecord;
-import io.trivet.statemachine.storage.Leases;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,6 +84,9 @@ final class TransactionRun {
     /** The records that a transaction finds. */
     interface Records {
         byte @Nullable [] currentRow(byte[] key);
+
+        /** The record of a row, with its value. */
+        KeyRecord record(byte[] row);
 
         /** A record as an answer has it: with its expiry as it is now, be it that of its lease. */
         KeyRecord withCurrentExpiry(KeyRecord record);
@@ -186,15 +189,17 @@ final class TransactionRun {
     /** Looks at what was there before the transaction, also for one within it. */
     private boolean holds(Comparison comparison) {
         KeyRange range = comparison.range();
+        boolean needsValue = comparison instanceof Comparison.ValueIs;
         if (!comparison.hasRange()) {
-            return holds(comparison, decoded(records.currentRow(range.start())));
+            byte[] row = records.currentRow(range.start());
+            return holds(comparison, row == null ? null : record(row, needsValue));
         }
         boolean[] isEmpty = {true};
         boolean all = range.isEmpty()
                 || records.walk(range, false, (key, row) -> {
                     isEmpty[0] = false;
-                    read(key, row);
-                    return holds(comparison, RecordCodec.decode(row));
+                    read(key, row, needsValue);
+                    return holds(comparison, record(row, needsValue));
                 });
         return all && (!isEmpty[0] || holds(comparison, null));
     }
@@ -271,7 +276,7 @@ final class TransactionRun {
 
     private void count(KeyDraft draft) {
         changes++;
-        changedBytes += draft.key.length + (draft.before == null ? 0 : draft.before.length);
+        changedBytes += draft.key.length + RecordCodec.wholeBytes(draft.before);
         if (changes > MAX_CHANGES || changedBytes > MAX_CHANGED_BYTES) {
             throw new RejectedException(Reason.TOO_LARGE);
         }
@@ -398,11 +403,12 @@ final class TransactionRun {
             selectPast(select, filtered);
         } else {
             walk(select.range(), filtered.isReverse(), (key, row) -> {
-                read(key, row);
+                boolean needsValue = filtered.detail() == Detail.RECORD;
+                read(key, row, needsValue);
                 if (filtered.detail() == Detail.COUNT) {
                     filtered.countOne();
                 } else {
-                    filtered.add(key, records.withCurrentExpiry(RecordCodec.decode(row)));
+                    filtered.add(key, records.withCurrentExpiry(record(row, needsValue)));
                 }
                 return true;
             });
@@ -432,8 +438,9 @@ final class TransactionRun {
         }
     }
 
-    private void read(byte[] key, byte[] row) {
-        read(ROW_BYTES + key.length + row.length);
+    /** A value that is stored apart counts only where it is read. */
+    private void read(byte[] key, byte[] row, boolean withValue) {
+        read(ROW_BYTES + key.length + (withValue ? RecordCodec.wholeBytes(row) : row.length));
     }
 
     private void read(long bytes) {
@@ -451,9 +458,8 @@ final class TransactionRun {
                 more[0] = true;
                 return false;
             }
-            read(row.length);
-            KeyRecord record = records.withCurrentExpiry(RecordCodec.decode(row));
-            KeyRecord listed = list.values() ? record : record.withoutValue();
+            read(list.values() ? RecordCodec.wholeBytes(row) : row.length);
+            KeyRecord listed = records.withCurrentExpiry(record(row, list.values()));
             addToAnswer(key, listed);
             items.add(new Item(key, listed));
             return true;
@@ -463,7 +469,7 @@ final class TransactionRun {
 
     /** Counts a row towards the size of the answer, and returns its record as the answer has it. */
     private KeyRecord addToAnswer(byte[] key, byte[] row) {
-        KeyRecord record = records.withCurrentExpiry(RecordCodec.decode(row));
+        KeyRecord record = records.withCurrentExpiry(records.record(row));
         addToAnswer(key, record);
         return record;
     }
@@ -522,7 +528,11 @@ final class TransactionRun {
         return true;
     }
 
-    private static @Nullable KeyRecord decoded(byte @Nullable [] row) {
-        return row == null ? null : RecordCodec.decode(row);
+    private KeyRecord record(byte[] row, boolean withValue) {
+        return withValue ? records.record(row) : RecordCodec.decodeWithoutValue(row);
+    }
+
+    private @Nullable KeyRecord decoded(byte @Nullable [] row) {
+        return row == null ? null : records.record(row);
     }
 }

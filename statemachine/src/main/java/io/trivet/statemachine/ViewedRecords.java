@@ -2,6 +2,7 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.TransactionRun.Visitor;
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -9,8 +10,8 @@ import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.ExpiryRows;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.LongValues;
 import org.jspecify.annotations.Nullable;
 
 /** The current records of a view, for a transaction that only reads. */
@@ -18,6 +19,11 @@ record ViewedRecords(View view, ClusterTime time) implements TransactionRun.Reco
     @Override
     public byte @Nullable [] currentRow(byte[] key) {
         return view.get(Family.LATEST, key);
+    }
+
+    @Override
+    public KeyRecord record(byte[] row) {
+        return new LongValues(view).record(row);
     }
 
     @Override

@@ -5,11 +5,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.TableFiles;
+import io.trivet.statemachine.storage.DatabaseFiles;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import org.junit.jupiter.api.Test;
 
 /** The module's walls. */
@@ -28,10 +30,11 @@ class ArchitectureTest {
     }
 
     @Test
-    void when_classIsNotDatabaseOrScanOrTableFiles_then_itDoesNotKnowRocksDb() {
+    void when_classIsNotOneOfFewInStorage_then_itDoesNotKnowRocksDb() {
         noClasses()
-                .that(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Database.class, TableFiles.class)
-                        .or(JavaClass.Predicates.simpleName("Scan"))))
+                .that(DescribedPredicate.not(
+                        JavaClass.Predicates.belongToAnyOf(Database.class, DatabaseFiles.class, ImmutableFiles.class)
+                                .or(HasName.Predicates.nameMatching(".*\\.(Scan|RocksOptions|NativeObjects)(\\$.*)?"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")

@@ -2,6 +2,7 @@ package io.trivet.statemachine;
 
 import static io.trivet.statemachine.TestLog.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +11,9 @@ import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -20,7 +23,6 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.Keys;
-import io.trivet.statemachine.storage.Leases;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.RowCache;
@@ -67,11 +69,14 @@ class AuditTest {
 
     @Test
     void when_anyRowIsMissing_then_auditFails() {
-        apply(TestLog.of(11, 400).entries);
+        apply(TestLog.of(11, 340).entries.stream()
+                .filter(entry -> entry.index() < 240 || !isCompaction(entry)) // older rows stay beside today's
+                .toList());
         audit();
         Map<Family, Map<String, String>> rows = Rows.of(database);
+        assertFalse(rows.get(Family.VALUES).isEmpty());
         int tried = 0;
-        for (Family family : List.of(Family.LATEST, Family.HISTORY, Family.CHANGES)) {
+        for (Family family : List.of(Family.LATEST, Family.HISTORY, Family.CHANGES, Family.VALUES)) {
             for (Map.Entry<String, String> row : rows.get(family).entrySet()) {
                 byte[] key = hex(row.getKey());
                 write(batch -> batch.delete(family, key));
@@ -143,6 +148,20 @@ class AuditTest {
         return RecordCodec.encode(new KeyRecord(modRevision, createRevision, version, 0, 0, "", new byte[0]));
     }
 
+    @Test
+    void when_aLongValueHasNoRecordOrAnotherLength_then_auditFails() {
+        apply(List.of(
+                TestLog.entry(1, new Command.RaiseLevel(Level.NEWEST)),
+                TestLog.entry(2, TestLog.put("k", "x".repeat(2_000)))));
+        audit();
+        requireDisagreement(batch -> batch.put(Family.VALUES, Keys.change(1, 0), new byte[2_000]), "no record");
+        requireDisagreement(batch -> batch.put(Family.VALUES, Keys.change(2, 0), new byte[1_999]), "another length");
+    }
+
+    private static boolean isCompaction(Entry entry) {
+        return ProposalCodec.decode(entry.data()).writes().get(0).command() instanceof Command.Compact;
+    }
+
     private static Consumer<Batch> latest(long modRevision, long createRevision, long version) {
         return batch -> batch.put(Family.LATEST, KEY, record(modRevision, createRevision, version));
     }
@@ -161,7 +180,7 @@ class AuditTest {
 
     private AuditReport audit() {
         try (View view = database.view()) {
-            return new Audit(view).run();
+            return new Audit(view, bytes -> {}).run();
         }
     }
 

@@ -306,7 +306,7 @@ class CheckpointTest {
     void when_manifestOrStoreIsOfNewerFormat_then_operatorIsToldToUpgrade() throws IOException {
         for (int line = 0; line < 2; line++) {
             List<String> newer = new ArrayList<>(HEADER);
-            newer.set(line, newer.get(line).replaceAll("[0-9]", "9"));
+            newer.set(line, newer.get(line).replaceAll("[0-9]", "99"));
             sign(newer);
             StoreException refusal = assertThrows(StoreException.class, () -> CheckpointManifest.read(folder));
             assertTrue(refusal.getMessage().endsWith("upgrade this node"), refusal.getMessage());

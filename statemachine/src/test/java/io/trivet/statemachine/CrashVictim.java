@@ -1,6 +1,7 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -26,6 +27,7 @@ final class CrashVictim {
                 int to = Math.min(entries.size(), from + 1 + random.nextInt(5));
                 store.apply(entries.subList(from, to));
                 from = to;
+                store.collectGarbage(random.nextInt(10) == 0 ? Urgency.HIGHEST : Urgency.NORMAL);
                 if (random.nextInt(30) == 0) {
                     Path checkpoint = folder.resolve("checkpoint" + System.nanoTime() + "-" + checkpoints++);
                     store.checkpoint(checkpoint);

@@ -143,9 +143,9 @@ class GoldenBytesTest {
         requireOutcome("01" + "ff" + "0000000000000009" + "00000004" + "66756c6c", new Outcome.OutOfSpace(9, "full"));
         StoreException tooHigh = assertThrows(
                 StoreException.class,
-                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "08"))));
+                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "09"))));
         assertEquals(
-                "the cluster was raised to level 8, this build understands up to 7: upgrade this node",
+                "the cluster was raised to level 9, this build understands up to 8: upgrade this node",
                 tooHigh.getMessage());
     }
 
@@ -336,6 +336,7 @@ class GoldenBytesTest {
         requireTimed("06", "05" + "05", new Command.RaiseLevel(5));
         requireTimed("06", "05" + "06", new Command.RaiseLevel(6));
         requireTimed("06", "05" + "07", new Command.RaiseLevel(7));
+        requireTimed("06", "05" + "08", new Command.RaiseLevel(8));
         requireTimed(
                 "06",
                 "15" + "0000000000000007" + "00000000000003e8" + "00000002" + "3173",
@@ -576,7 +577,7 @@ class GoldenBytesTest {
         List<Proposal> wrong = List.of(
                 new Proposal(-1, new Command.Compact(1)),
                 new Proposal(1, new Command.RaiseLevel(1)),
-                new Proposal(1, new Command.RaiseLevel(8)),
+                new Proposal(1, new Command.RaiseLevel(9)),
                 new Proposal(1, writes(new Command.TakeOver(1, Membership.NONE), put(IN))),
                 new Proposal(1, List.of()),
                 new Proposal(1, writes(put(IN), new Command.Compact(1))),

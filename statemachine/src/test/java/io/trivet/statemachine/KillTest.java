@@ -82,6 +82,7 @@ class KillTest {
         assertEquals(model.revision, store.revision());
         assertEquals(model.compacted, store.compactedRevision());
         assertEquals(model.clock, store.wallMillis());
+        assertEquals(model.living(), store.view(StoreView::audit).keys());
         for (byte[] key : TestLog.KEYS) {
             for (long at = Math.max(model.compacted, model.revision - REVISIONS); at <= model.revision; at++) {
                 Read read = ((PastRead.At) store.readAt(key, at)).read();

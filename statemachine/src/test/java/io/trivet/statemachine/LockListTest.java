@@ -25,10 +25,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which locks the store lists, with which holders and waiters. */
+@ParameterizedClass(name = "indexed: {0}")
+@ValueSource(booleans = {false, true})
 class LockListTest {
     private static final Lifetime MINUTE = new Lifetime.Ttl(60_000);
+    private static final Command NOTHING_IS_OVER = new Command.Expire(List.of(), List.of());
+
+    @Parameter
+    boolean isIndexed;
 
     private Store store;
     private long index;
@@ -37,7 +46,11 @@ class LockListTest {
     @BeforeEach
     void open(@TempDir Path folder) {
         store = Store.open(folder.resolve("store"), "test", Rows.SMALL);
-        apply(new Command.RaiseLevel(Level.NEWEST));
+        apply(new Command.RaiseLevel(Level.FIFTH_RELEASE));
+        if (isIndexed) {
+            apply(new Command.RaiseLevel(Level.NEWEST));
+            apply(NOTHING_IS_OVER);
+        }
     }
 
     @AfterEach
@@ -88,6 +101,35 @@ class LockListTest {
         assertEquals("", list(KeyRange.ofPrefix(key("e/1")), 10, 1_000));
         assertEquals(election + " more", list(KeyRange.ALL, 1, 1_000));
         assertEquals("LOCK z: ann, 0 [] incomplete", list(KeyRange.ALL, 10, 20));
+    }
+
+    @Test
+    void when_manyRecordsExpire_then_theListLooksAtNoneOnceAllLocksAreIndexed() {
+        apply(new Command.GrantLease(0xab, 60_000, "60s"));
+        for (int i = 0; i < 2_500; i++) {
+            put("event/" + i, "", i % 2 == 0 ? MINUTE : new Lifetime.OfLease(0xab));
+        }
+        List.of("early", "gone", "z").forEach(name -> apply(lock(name, "ann", MINUTE)));
+        apply(lock("leased", "ben", new Lifetime.OfLease(0xab)));
+        put("queue/ab", "", new Lifetime.OfLease(0xab));
+        apply(new Command.RaiseLevel(Level.NEWEST));
+        apply(NOTHING_IS_OVER);
+        assertEquals(!isIndexed, list(KeyRange.ALL, 10, 100).endsWith("incomplete"), "after one step of two");
+        apply(new Command.Delete(key("gone"), Condition.ALWAYS));
+        apply(lock("late", "cid", new Lifetime.Ttl(30_000))); // due before all that the first step has passed
+        String all = all(100_000);
+        apply(NOTHING_IS_OVER);
+        assertEquals(
+                "LOCK early: ann, 0 []; LOCK late: cid, 0 []; LOCK leased: ben, 0 []; ETCD_LOCK queue: , 0 [];"
+                        + " LOCK z: ann, 0 []",
+                all);
+        assertEquals(all, all(100));
+        assertEquals("LOCK early: ann, 0 [] more", list(KeyRange.ALL, 1, 25));
+        store.view(StoreView::audit);
+    }
+
+    private String all(long maxRows) {
+        return list(KeyRange.ALL, 10, maxRows);
     }
 
     private static Command lock(String name, String client, Lifetime lifetime) {

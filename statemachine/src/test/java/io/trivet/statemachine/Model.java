@@ -29,10 +29,24 @@ import java.util.TreeSet;
  */
 final class Model {
     /** What a change left of a key; no record means that it was deleted. */
-    record Version(long revision, int ordinal, Kind kind, KeyRecord record) {}
+    record Version(long revision, int ordinal, Kind kind, KeyRecord record, int level) {
+        boolean hasValueApart() {
+            return record != null && level >= 8 && record.value().length >= 1_024;
+        }
+
+        /** As the store must have it; null for a deletion. */
+        byte[] row() {
+            byte[] row = record == null ? null : RecordCodec.encode(record);
+            if (hasValueApart()) {
+                row = Arrays.copyOf(row, row.length - record.value().length);
+                row[2] |= 32;
+            }
+            return row;
+        }
+    }
 
     /** A change that must be kept, and where. */
-    record Kept(long revision, int ordinal, Change change) {}
+    record Kept(long revision, int ordinal, Change change, Version superseded) {}
 
     private record Done(byte[] digest, Outcome outcome) {}
 
@@ -247,15 +261,15 @@ final class Model {
         keys.computeIfAbsent(ByteBuffer.wrap(key), k -> new ArrayList<>())
                 .add(
                         next == null
-                                ? new Version(revision, ordinal, kind, record)
-                                : new Version(revision, ordinal, Kind.RECREATE, next.withOrdinal(ordinal)));
+                                ? new Version(revision, ordinal, kind, record, level)
+                                : new Version(revision, ordinal, Kind.RECREATE, next.withOrdinal(ordinal), level));
     }
 
     /** Another record in place of the last, which says the same but for how long it stays. */
     void replace(byte[] key, KeyRecord record) {
         List<Version> versions = keys.get(ByteBuffer.wrap(key));
         Version last = versions.remove(versions.size() - 1);
-        versions.add(new Version(last.revision(), last.ordinal(), last.kind(), record));
+        versions.add(new Version(last.revision(), last.ordinal(), last.kind(), record, last.level()));
     }
 
     /** The record of a key at any revision, compacted or not; null when it had none. */
@@ -272,13 +286,14 @@ final class Model {
     /** What must be left of the changes of a key: those that some readable revision needs, and they alone. */
     List<Kept> changesOf(byte[] key) {
         List<Kept> changes = new ArrayList<>();
-        KeyRecord previous = null;
+        Version previous = null;
         for (Version version : keys.getOrDefault(ByteBuffer.wrap(key), List.of())) {
             if (version.revision() > compacted) {
-                byte[] row = previous == null ? null : RecordCodec.encode(previous);
-                changes.add(new Kept(version.revision(), version.ordinal(), new Change(version.kind(), key, row)));
+                byte[] row = previous == null ? null : previous.row();
+                changes.add(new Kept(
+                        version.revision(), version.ordinal(), new Change(version.kind(), key, row), previous));
             }
-            previous = version.record();
+            previous = version;
         }
         return changes;
     }
@@ -291,7 +306,7 @@ final class Model {
                     return kept.change().kind() != Kind.PUT
                             || (previous != null
                                     && (previous.length >= 4_096
-                                            || (RecordCodec.decode(previous).version() + 1) % 64 == 0));
+                                            || (kept.superseded().record().version() + 1) % 64 == 0));
                 })
                 .toList();
     }

@@ -54,7 +54,7 @@ class RebaseTest {
         return model;
     }
 
-    private static final List<String> OF_DATA = Stream.of("kept", "time", "lease", "waiter")
+    private static final List<String> OF_DATA = Stream.of("kept", "locks", "time", "lease", "waiter")
             .map(name -> Rows.hex(name.getBytes(StandardCharsets.US_ASCII)))
             .toList();
 

@@ -5,9 +5,8 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Disk;
-import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.Keys;
-import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,14 +52,29 @@ public final class Rows {
     /** The rows that a store must have whose log the model applied; none of {@code meta}. */
     static Map<Family, Map<String, String>> of(Model model) {
         Map<Family, Map<String, String>> all = new EnumMap<>(Family.class);
-        for (Family family : List.of(Family.LATEST, Family.HISTORY, Family.CHANGES)) {
+        for (Family family : List.of(Family.LATEST, Family.HISTORY, Family.CHANGES, Family.VALUES)) {
             all.put(family, new TreeMap<>());
         }
         for (ByteBuffer wrapped : model.keys.keySet()) {
             byte[] key = wrapped.array();
-            KeyRecord newest = model.readAt(key, model.revision);
-            if (newest != null) {
-                all.get(Family.LATEST).put(hex(key), hex(RecordCodec.encode(newest)));
+            List<Model.Version> versions = model.keys.get(wrapped);
+            Model.Version newest = versions.get(versions.size() - 1);
+            if (newest.record() != null) {
+                all.get(Family.LATEST).put(hex(key), hex(newest.row()));
+            }
+            putValue(all, newest);
+            for (Model.Kept kept : model.changesOf(key)) {
+                Model.Version superseded = kept.superseded();
+                if (superseded != null && superseded.hasValueApart()) {
+                    putValue(all, superseded);
+                    all.get(Family.HISTORY)
+                            .put(
+                                    "000080%014x%08x".formatted(kept.revision(), kept.ordinal()),
+                                    place(superseded)
+                                            + "%08x"
+                                                    .formatted(
+                                                            superseded.record().value().length));
+                }
             }
             model.changesOf(key)
                     .forEach(kept -> all.get(Family.CHANGES)
@@ -74,6 +88,16 @@ public final class Rows {
             }
         }
         return all;
+    }
+
+    private static void putValue(Map<Family, Map<String, String>> all, Model.Version version) {
+        if (version.hasValueApart()) {
+            all.get(Family.VALUES).put(place(version), hex(version.record().value()));
+        }
+    }
+
+    private static String place(Model.Version version) {
+        return "%016x%08x".formatted(version.revision(), version.ordinal());
     }
 
     public static String hex(byte[] bytes) {
@@ -93,7 +117,7 @@ public final class Rows {
         for (Path file : Disk.list(live)) {
             try {
                 Path target = copy.resolve(file.getFileName());
-                if (file.toString().endsWith(".sst")) {
+                if (ImmutableFiles.isOne(file)) {
                     Files.createLink(target, file);
                 } else {
                     Files.copy(file, target);

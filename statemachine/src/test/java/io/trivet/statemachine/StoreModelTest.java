@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -16,7 +17,7 @@ import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.Database.Family;
-import io.trivet.statemachine.storage.Lease;
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.Meta;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +120,8 @@ class StoreModelTest {
                 store.replaceWith(checkpoint);
             } else if (event < 10) {
                 store.checkpoint(newFolder());
+            } else if (event < 25) {
+                store.collectGarbage(Urgency.HIGHEST);
             }
         }
         requireSame(store, prefix(log, applied));
@@ -260,6 +263,7 @@ class StoreModelTest {
         assertEquals(expected.get(Family.LATEST), rows.get(Family.LATEST));
         assertEquals(expected.get(Family.HISTORY), rows.get(Family.HISTORY));
         assertEquals(expected.get(Family.CHANGES), rows.get(Family.CHANGES));
+        assertEquals(expected.get(Family.VALUES), rows.get(Family.VALUES));
         assertEquals(Rows.hex(model.state().encode()), rows.get(Family.META).get(Rows.hex(Meta.STATE)));
         assertEquals(
                 new AuditReport(

@@ -21,6 +21,7 @@ import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.storage.LongValues;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,6 +49,9 @@ public final class TestLog {
             key("a\0\u0001"),
             key("ab"),
             key("b".repeat(300)));
+
+    /** After so many entries the level is the newest, so each long log has older rows beside today's. */
+    private static final int LATEST_RAISE = 250;
 
     public final List<Entry> entries = new ArrayList<>();
     private final Random random;
@@ -84,7 +88,7 @@ public final class TestLog {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static Entry entry(long index, Command command) {
+    public static Entry entry(long index, Command command) {
         return entry(index, new Write(command));
     }
 
@@ -92,7 +96,7 @@ public final class TestLog {
         return new Entry(index, 1, ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1_000 + index, List.of(write)))));
     }
 
-    static Command.Put put(String key, String value) {
+    public static Command.Put put(String key, String value) {
         return new Command.Put(key(key), key(value), "text/plain", Condition.ALWAYS);
     }
 
@@ -122,6 +126,10 @@ public final class TestLog {
 
     /** Mostly one, as every second entry has; what cannot share an entry is alone. */
     private List<Write> writes() {
+        if (entries.size() == LATEST_RAISE) {
+            level = Level.NEWEST;
+            return List.of(new Write(new Command.RaiseLevel(level)));
+        }
         Write first = write();
         List<Write> writes = new ArrayList<>(List.of(first));
         for (int more = random.nextBoolean() ? 0 : random.nextInt(12); first.sharesEntry() && more > 0; more--) {
@@ -194,10 +202,17 @@ public final class TestLog {
         if (kind < 25) {
             return new Command.Delete(key, condition());
         }
-        byte[] value = new byte[random.nextInt(20) == 0 ? 5_000 : random.nextInt(60)];
-        random.nextBytes(value);
+        byte[] value = value();
         String type = random.nextBoolean() ? "" : "text/plain; charset=\u00fctf";
         return new Command.Put(key, value, type, condition(), lifetime());
+    }
+
+    /** Mostly short; some are long, or at the border between the two. */
+    private byte[] value() {
+        int kind = random.nextInt(20);
+        byte[] value = new byte[kind == 0 ? 5_000 : kind < 4 ? LongValues.MIN_BYTES - 2 + kind : random.nextInt(60)];
+        random.nextBytes(value);
+        return value;
     }
 
     private Lifetime lifetime() {
@@ -220,7 +235,7 @@ public final class TestLog {
             boolean leased = random.nextInt(4) == 0;
             LockRequest request = new LockRequest(
                     ticket,
-                    new byte[random.nextInt(30)],
+                    value(),
                     "",
                     leased ? new Lifetime.OfLease(lease()) : new Lifetime.Ttl(ttl),
                     leased ? "" : ttl + " ms");
@@ -295,9 +310,7 @@ public final class TestLog {
     private Operation operation(int kind) {
         byte[] key = randomKey();
         if (kind < 3) {
-            byte[] value = new byte[random.nextInt(20) == 0 ? 5_000 : random.nextInt(60)];
-            random.nextBytes(value);
-            return new Operation.Put(key, value, "", lifetime(), options());
+            return new Operation.Put(key, value(), "", lifetime(), options());
         } else if (kind == 3) {
             return new Operation.Append(key("q/"), key("job"), "text/plain", lifetime());
         } else if (kind == 4) {

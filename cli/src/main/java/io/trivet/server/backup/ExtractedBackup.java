@@ -6,7 +6,7 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
-import io.trivet.statemachine.storage.TableFiles;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +32,10 @@ public final class ExtractedBackup implements AutoCloseable {
      * Verifies every digest of a backup and the checksums in its files, and opens its store.
      *
      * @param temporary an existing folder, in which the temporary one is made
-     * @param progress receives how many bytes of the file are verified so far, on the calling thread
      */
-    public static ExtractedBackup open(Path file, Path temporary, LongConsumer progress) throws BackupException {
+    public static ExtractedBackup open(Path file, Path temporary, Progress progress) throws BackupException {
         BackupFile backup = Verification.digests(file, progress);
-        return open(file, backup, makeFolder(temporary));
+        return open(file, backup, makeFolder(temporary), progress);
     }
 
     /**
@@ -44,14 +43,18 @@ public final class ExtractedBackup implements AutoCloseable {
      *
      * @param folder the temporary one; what an interrupted process has left there is deleted
      */
-    static ExtractedBackup open(Path file, BackupFile backup, Path folder) throws BackupException {
+    static ExtractedBackup open(Path file, BackupFile backup, Path folder, Progress progress) throws BackupException {
         Path extracted = folder.resolve("store");
         try {
-            extract(file, extracted);
+            extract(file, extracted, progress.begin("extracted"));
+            LongConsumer checked = progress.begin("checked");
+            long bytes = 0;
             for (Part part : backup.manifest().parts()) {
-                if (TableFiles.isOne(extracted.resolve(part.name()))) {
-                    TableFiles.verify(extracted.resolve(part.name()));
+                if (ImmutableFiles.isOne(extracted.resolve(part.name()))) {
+                    ImmutableFiles.verify(extracted.resolve(part.name()));
                 }
+                bytes += part.bytes();
+                checked.accept(bytes);
             }
             return new ExtractedBackup(
                     backup, folder, Store.open(extracted, backup.manifest().clusterId(), StoppedNode.STORE));
@@ -78,11 +81,11 @@ public final class ExtractedBackup implements AutoCloseable {
         }
     }
 
-    private static void extract(Path file, Path folder) throws BackupException {
+    private static void extract(Path file, Path folder, LongConsumer progress) throws BackupException {
         try {
             Disk.deleteTree(Disk.parent(folder));
             Disk.makeFolders(Disk.parent(folder));
-            BackupFile.extract(file, folder, bytes -> {});
+            BackupFile.extract(file, folder, progress);
         } catch (IOException e) {
             throw new BackupException(Kind.DISK, "cannot make " + Disk.parent(folder) + ": " + Disk.reason(e), e);
         } catch (StoreException e) {

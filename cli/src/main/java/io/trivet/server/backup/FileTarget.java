@@ -5,7 +5,6 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.function.LongConsumer;
 
 /** One file with a name that the operator has chosen. */
 public final class FileTarget implements Target {
@@ -39,9 +38,9 @@ public final class FileTarget implements Target {
     }
 
     @Override
-    public Saved save(Source source, LongConsumer written, LongConsumer verified) throws BackupException {
+    public Saved save(Source source, Progress progress) throws BackupException {
         try (PartFile part = PartFile.create(file)) {
-            BackupFile backup = part.write(source, written, verified);
+            BackupFile backup = part.write(source, progress);
             requireFree();
             part.rename(file);
             return new Saved(given, backup);

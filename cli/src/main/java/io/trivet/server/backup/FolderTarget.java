@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.UUID;
-import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,10 +63,10 @@ public final class FolderTarget implements Target {
 
     /** The time in the name is that of the call: the backup has everything that was acknowledged before. */
     @Override
-    public Saved save(Source source, LongConsumer written, LongConsumer verified) throws BackupException {
+    public Saved save(Source source, Progress progress) throws BackupException {
         Instant begun = clock.instant();
         try (PartFile part = PartFile.create(folder.resolve(UNNAMED + UUID.randomUUID()))) {
-            BackupFile backup = part.write(source, written, verified);
+            BackupFile backup = part.write(source, progress);
             Path file = folder.resolve(BackupName.of(backup.manifest(), begun));
             part.rename(file);
             return new Saved(file, backup);

@@ -90,15 +90,15 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** Writes the backup and verifies it; the parameters are those of {@link Target#save}. */
-    BackupFile write(Source source, LongConsumer written, LongConsumer verified) throws BackupException {
+    /** Writes the backup and verifies it. */
+    BackupFile write(Source source, Progress progress) throws BackupException {
         try {
-            OutputStream out = new Counting(Channels.newOutputStream(channel), written);
+            OutputStream out = new Counting(Channels.newOutputStream(channel), progress.begin("written"));
             source.writeTo(out);
             out.flush();
             channel.force(true);
-            BackupFile backup = BackupFile.verify(path, verified);
-            requireSound(source, backup);
+            BackupFile backup = BackupFile.verify(path, progress.begin("verified"));
+            requireSound(source, backup, progress);
             return backup;
         } catch (IOException e) {
             throw cannotWrite(path, e);
@@ -107,9 +107,9 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    private void requireSound(Source source, BackupFile backup) throws BackupException {
+    private void requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
         try {
-            Verification.requireSound(path, backup, work(path));
+            Verification.requireSound(path, backup, work(path), progress);
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP
                     ? new BackupException(

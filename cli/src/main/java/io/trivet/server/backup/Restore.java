@@ -23,7 +23,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,11 +109,10 @@ public final class Restore {
     /**
      * Restores a backup file.
      *
-     * @param progress receives how many bytes of the file are verified so far, on the calling thread
      * @throws BackupException when the file is not a complete backup, or the disk fails
      * @throws DataFolderException when the folder is in use, or holds something that must not be overwritten
      */
-    public Result run(Path file, LongConsumer progress) throws BackupException, DataFolderException {
+    public Result run(Path file, Progress progress) throws BackupException, DataFolderException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw new BackupException(Kind.DATA_FOLDER, root + " is a file, and no data folder", null);
         }
@@ -135,19 +133,19 @@ public final class Restore {
                     used = revision(old);
                     requireNewRevisions(used, backup.manifest().revision());
                     requireSpace(backup.manifest().partBytes());
-                    requireSound(file, backup);
+                    requireSound(file, backup, progress);
                     aside = setAside(old);
                 } else {
                     clear(old);
-                    requireSound(file, backup);
+                    requireSound(file, backup, progress);
                 }
             }
         } else {
             requireSpace(backup.manifest().partBytes());
-            requireSound(file, backup);
+            requireSound(file, backup, progress);
         }
         observer.done(Step.MOVED_ASIDE);
-        int tokens = fill(file, backup.digest(), origin);
+        int tokens = fill(file, backup, origin, progress);
         if (owner.isPresent()) {
             give(owner.get());
         }
@@ -155,8 +153,8 @@ public final class Restore {
     }
 
     /** On the data folder's disk, which has space for the store. */
-    private void requireSound(Path file, BackupFile backup) throws BackupException {
-        Verification.requireSound(file, backup, work());
+    private void requireSound(Path file, BackupFile backup, Progress progress) throws BackupException {
+        Verification.requireSound(file, backup, work(), progress);
     }
 
     /** A hidden name, which is no part of a node. */
@@ -289,11 +287,13 @@ public final class Restore {
         }
     }
 
-    private int fill(Path file, String digest, String origin) throws BackupException, DataFolderException {
+    private int fill(Path file, BackupFile backup, String origin, Progress progress)
+            throws BackupException, DataFolderException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
             folder.clear();
-            if (!BackupFile.extract(file, folder.store(), bytes -> {}).digest().equals(digest)) {
+            BackupFile extracted = BackupFile.extract(file, folder.store(), progress.begin("restored"));
+            if (!extracted.digest().equals(backup.digest())) {
                 throw new BackupException(Kind.NOT_A_BACKUP, file + " was replaced while it was being restored", null);
             }
             observer.done(Step.EXTRACTED);
@@ -305,7 +305,13 @@ public final class Restore {
             int tokens;
             try (Store store = Store.open(folder.store(), config.clusterId(), StoppedNode.STORE)) {
                 tokens = store.tokens().size();
-                RaftBootstrap.make(SystemScheduler.INSTANCE, config, folder.raft(), store, version);
+                RaftBootstrap.make(
+                        SystemScheduler.INSTANCE,
+                        config,
+                        folder.raft(),
+                        store,
+                        version,
+                        digests -> digests.learn(folder.store(), backup.manifest()));
             }
             observer.done(Step.BOOTSTRAPPED);
             folder.update(folder.identity().with(State.NEW, origin));

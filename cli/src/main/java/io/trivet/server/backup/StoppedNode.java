@@ -10,8 +10,8 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
-import io.trivet.statemachine.storage.TableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -126,7 +126,7 @@ public final class StoppedNode implements Source {
         for (Path path : Disk.list(folder.root())) {
             String name = path.getFileName().toString();
             if (name.equals(STORE_NAME) || name.startsWith(STORE_NAME + ".")) {
-                TableFiles.copyDatabase(path, work.resolve(name));
+                ImmutableFiles.copyDatabase(path, work.resolve(name));
             }
         }
     }

@@ -2,13 +2,13 @@ package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.statemachine.AuditReport;
-import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -25,11 +25,12 @@ public record Verification(BackupFile backup, AuditReport audit, String content)
      * Verifies a backup file.
      *
      * @param temporary an existing folder. The store is extracted to a new folder in it, which is deleted at the end
-     * @param progress receives how many bytes of the file are verified so far, on the calling thread
      */
-    public static Verification run(Path file, Path temporary, LongConsumer progress) throws BackupException {
+    public static Verification run(Path file, Path temporary, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(file, temporary, progress)) {
-            return verification(file, backup.file(), backup.store());
+            AuditReport audit = audit(file, backup, progress);
+            byte[] content = read(file, backup, progress.begin("hashed"), StoreView::digest);
+            return new Verification(backup.file(), audit, HexFormat.of().formatHex(content));
         }
     }
 
@@ -39,9 +40,9 @@ public record Verification(BackupFile backup, AuditReport audit, String content)
      *
      * @param work a directory for the store, which is made and deleted
      */
-    static void requireSound(Path file, BackupFile digested, Path work) throws BackupException {
-        try (ExtractedBackup backup = ExtractedBackup.open(file, digested, work)) {
-            verification(file, digested, backup.store());
+    static void requireSound(Path file, BackupFile digested, Path work, Progress progress) throws BackupException {
+        try (ExtractedBackup backup = ExtractedBackup.open(file, digested, work, progress)) {
+            audit(file, backup, progress);
         }
     }
 
@@ -55,30 +56,32 @@ public record Verification(BackupFile backup, AuditReport audit, String content)
     }
 
     /** Verifies every digest, and nothing else. */
-    static BackupFile digests(Path file, LongConsumer progress) throws BackupException {
+    static BackupFile digests(Path file, Progress progress) throws BackupException {
         try {
-            return BackupFile.verify(file, progress);
+            return BackupFile.verify(file, progress.begin("verified"));
         } catch (StoreException e) {
             throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static Verification verification(Path file, BackupFile backup, Store store) throws BackupException {
-        CheckpointManifest manifest = backup.manifest();
-        AuditReport audit;
-        String content;
-        try {
-            audit = store.view(StoreView::audit);
-            content = HexFormat.of().formatHex(store.view(StoreView::digest));
-        } catch (StoreException e) {
-            throw ExtractedBackup.damaged(file, e);
-        }
+    private static AuditReport audit(Path file, ExtractedBackup backup, Progress progress) throws BackupException {
+        CheckpointManifest manifest = backup.file().manifest();
+        AuditReport audit = read(file, backup, progress.begin("audited"), StoreView::audit);
         if (audit.revision() != manifest.revision()
                 || audit.compactedRevision() != manifest.compactedRevision()
                 || audit.keys() != manifest.keys()) {
             throw new BackupException(
                     Kind.NOT_A_BACKUP, "the store in " + file + " is not the one that its manifest describes", null);
         }
-        return new Verification(backup, audit, content);
+        return audit;
+    }
+
+    private static <T> T read(Path file, ExtractedBackup backup, LongConsumer progress, Function<StoreView, T> all)
+            throws BackupException {
+        try {
+            return backup.store().view(view -> all.apply(view.withProgress(progress)));
+        } catch (StoreException e) {
+            throw ExtractedBackup.damaged(file, e);
+        }
     }
 }

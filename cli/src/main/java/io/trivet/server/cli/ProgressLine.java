@@ -1,5 +1,6 @@
 package io.trivet.server.cli;
 
+import io.trivet.server.backup.Progress;
 import io.trivet.server.client.Sizes;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -10,27 +11,31 @@ import java.util.function.LongConsumer;
  * Shows the progress of something that takes long: a line every two seconds, and one at the end. Without a terminal it
  * shows nothing, as cron sends a mail for each run that prints.
  */
-final class ProgressLine implements LongConsumer {
+final class ProgressLine implements Progress, AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** {@code bin/trivet} knows whether standard error is a terminal, which Java cannot tell. */
     private static final boolean IS_SEEN = !"false".equals(System.getProperty("trivet.progress"));
 
     private final PrintWriter err;
-    private final String what;
+    private String what = "";
     private long start;
     private long printed;
     private long last;
     private long bytes;
 
-    /** @param what happens to the bytes, in the past tense */
-    ProgressLine(PrintWriter err, String what) {
+    ProgressLine(PrintWriter err) {
         this.err = err;
-        this.what = what;
     }
 
     @Override
-    public void accept(long bytesSoFar) {
+    public LongConsumer begin(String pass) {
+        close();
+        what = pass;
+        return this::reached;
+    }
+
+    private void reached(long bytesSoFar) {
         last = System.nanoTime();
         if (bytes == 0) {
             start = last;
@@ -43,11 +48,13 @@ final class ProgressLine implements LongConsumer {
         }
     }
 
-    /** Prints the last line. */
-    void end() {
+    /** Prints the last line of a pass. */
+    @Override
+    public void close() {
         if (bytes > 0) {
             print();
         }
+        bytes = 0;
     }
 
     private void print() {

@@ -78,10 +78,10 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() throws ConfigException, BackupException, DataFolderException {
         Main.logOnlyWarnings();
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
-        ProgressLine verified = new ProgressLine(spec.commandLine().getErr(), "verified");
-        Restore.Result result =
-                new Restore(nodeConfig, bump, moveAside, dropTokens, Version.current()).run(file, verified);
-        verified.end();
+        Restore.Result result;
+        try (ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+            result = new Restore(nodeConfig, bump, moveAside, dropTokens, Version.current()).run(file, progress);
+        }
         if (result.used() >= result.revision()) {
             spec.commandLine()
                     .getErr()

@@ -22,7 +22,6 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +91,7 @@ final class SaveCommand implements Callable<Integer> {
             defaultValue = "2m",
             description =
                     "how long a node may send nothing before the next is asked, and how long to wait while all nodes make"
-                            + " other backups; a node reads all of its data before the first byte; by default 2m")
+                            + " other backups; a node reads what is new since its last snapshot before the first byte; by default 2m")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Duration patience;
 
@@ -219,14 +218,8 @@ final class SaveCommand implements Callable<Integer> {
     }
 
     private Saved save(Target target, Source source) throws BackupException {
-        PrintWriter err = spec.commandLine().getErr();
-        ProgressLine written = new ProgressLine(err, "written");
-        ProgressLine verified = new ProgressLine(err, "verified");
-        try {
-            return target.save(source, written, verified);
-        } finally {
-            written.end();
-            verified.end();
+        try (ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+            return target.save(source, progress);
         }
     }
 }

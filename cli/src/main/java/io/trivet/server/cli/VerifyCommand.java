@@ -41,10 +41,11 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws BackupException {
         Main.logOnlyWarnings();
-        ProgressLine verified = new ProgressLine(spec.commandLine().getErr(), "verified");
         Path folder = temporary == null ? Disk.parent(report.file()) : temporary;
-        Verification result = Verification.run(report.file(), folder, verified);
-        verified.end();
+        Verification result;
+        try (ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+            result = Verification.run(report.file(), folder, progress);
+        }
         report.print(result.backup(), result);
         return ExitCode.OK.code();
     }

@@ -86,8 +86,7 @@ class DamagedBackupTest implements Source {
         Path backups = folder.resolve("backups");
         Target target = new FolderTarget(backups, Clock.systemUTC());
 
-        BackupException refused =
-                assertThrows(BackupException.class, () -> target.save(this, bytes -> {}, bytes -> {}));
+        BackupException refused = assertThrows(BackupException.class, () -> target.save(this, Progress.NONE));
 
         assertEquals(Kind.NODE, refused.kind());
         assertTrue(refused.getMessage().contains("checksum mismatch"), refused::getMessage);
@@ -105,7 +104,7 @@ class DamagedBackupTest implements Source {
         List<Path> before = Disk.list(config.dataDir());
 
         BackupException refused = assertThrows(
-                BackupException.class, () -> new Restore(config, null, true, false, "test").run(file, bytes -> {}));
+                BackupException.class, () -> new Restore(config, null, true, false, "test").run(file, Progress.NONE));
 
         assertEquals(Kind.NOT_A_BACKUP, refused.kind());
         assertEquals(before, Disk.list(config.dataDir()));

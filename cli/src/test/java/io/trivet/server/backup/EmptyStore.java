@@ -50,7 +50,7 @@ record EmptyStore(Path checkpoint, Wait before) implements Source {
     /** Saves it, where a failure is one of the test. */
     Target.Saved saveTo(Target target) {
         try {
-            return target.save(this, bytes -> {}, bytes -> {});
+            return target.save(this, Progress.NONE);
         } catch (BackupException e) {
             throw new IllegalStateException(e);
         }

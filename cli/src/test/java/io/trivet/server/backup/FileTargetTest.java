@@ -45,8 +45,7 @@ class FileTargetTest {
         CompletableFuture<Saved> first = CompletableFuture.supplyAsync(() -> slow.saveTo(target), OwnThread::run);
         assertTrue(writing.await(30, TimeUnit.SECONDS));
         Target second = new FileTarget(file, false);
-        BackupException refused =
-                assertThrows(BackupException.class, () -> second.save(store, bytes -> {}, bytes -> {}));
+        BackupException refused = assertThrows(BackupException.class, () -> second.save(store, Progress.NONE));
         assertEquals(Kind.IN_THE_WAY, refused.kind());
         assertEquals("another process is saving " + file + " just now", refused.getMessage());
         goOn.countDown();

@@ -93,8 +93,7 @@ class FolderTargetTest {
                 return Kind.NODE;
             }
         };
-        BackupException failed =
-                assertThrows(BackupException.class, () -> target.save(broken, bytes -> {}, bytes -> {}));
+        BackupException failed = assertThrows(BackupException.class, () -> target.save(broken, Progress.NONE));
         assertEquals(Kind.NODE, failed.kind());
         assertEquals(List.of(), names());
     }
@@ -104,7 +103,7 @@ class FolderTargetTest {
     void when_theClustersIdIsAPath_then_nothingIsSavedElsewhere() throws Exception {
         EmptyStore store = store("../test");
         Target target = new FolderTarget(folder(), CLOCK);
-        assertThrows(BackupException.class, () -> target.save(store, bytes -> {}, bytes -> {}));
+        assertThrows(BackupException.class, () -> target.save(store, Progress.NONE));
         assertEquals(List.of(), names());
         assertEquals(List.of(folder()), Disk.list(temporary.resolve("new")));
     }

@@ -32,7 +32,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,11 +111,11 @@ class RestoreTest {
 
         assertThrows(
                 BackupException.class,
-                () -> new Restore(config, BUMP + 1, false, false, "test").run(file, bytes -> {}));
+                () -> new Restore(config, BUMP + 1, false, false, "test").run(file, Progress.NONE));
         assertThrows(
                 Killed.class,
                 () -> new Restore(config, BUMP + 1, true, false, "test", killedAfter(Step.MARKED))
-                        .run(file, bytes -> {}));
+                        .run(file, Progress.NONE));
         restore(config, false, step -> {});
         assertEquals("someone else's", Files.readString(aside.resolve("store/data")));
         assertTrue(Files.exists(volume.resolve("lost+found/inode")));
@@ -134,12 +136,20 @@ class RestoreTest {
         }
     }
 
+    @Test
+    void when_aBackupIsRestored_then_eachPassOverItsDataShowsProgress() throws Exception {
+        Map<String, Long> passes = new LinkedHashMap<>();
+        new Restore(config(1), BUMP, false, false, "test").run(file, pass -> bytes -> passes.put(pass, bytes));
+        assertEquals(List.of("verified", "extracted", "checked", "audited", "restored"), List.copyOf(passes.keySet()));
+        assertEquals(Files.size(file), passes.get("restored"));
+    }
+
     /** A cluster that nobody has written to yet. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void when_thereIsHardlyAnythingInTheBackup_then_itIsRestoredAllTheSame(int keys) throws Exception {
         Path small = backup("small", "value", keys);
-        Restore.Result done = new Restore(config(1), BUMP, false, false, "test").run(small, bytes -> {});
+        Restore.Result done = new Restore(config(1), BUMP, false, false, "test").run(small, Progress.NONE);
         assertEquals(keys + BUMP, done.revision());
         assertTrue(Files.exists(config(1).dataDir().resolve("raft/snapshot/snapshot_2")));
     }
@@ -147,8 +157,8 @@ class RestoreTest {
     /** One member was restored with other options than the rest. */
     @Test
     void when_aNodeThatNeverRanIsRestoredAgain_then_itsRevisionsCountAsUnused() throws Exception {
-        new Restore(config(1), null, false, true, "test").run(file, bytes -> {});
-        Restore.Result again = new Restore(config(1), null, true, false, "test").run(file, bytes -> {});
+        new Restore(config(1), null, false, true, "test").run(file, Progress.NONE);
+        Restore.Result again = new Restore(config(1), null, true, false, "test").run(file, Progress.NONE);
         assertEquals(KEYS + 1_000_000, again.revision());
         assertEquals(0, again.used());
     }
@@ -171,11 +181,11 @@ class RestoreTest {
         Path other = backup("other", "another value");
         BackupException refused = assertThrows(
                 BackupException.class,
-                () -> new Restore(config(1), BUMP, false, false, "test").run(other, bytes -> {}));
+                () -> new Restore(config(1), BUMP, false, false, "test").run(other, Progress.NONE));
         assertEquals(Kind.DATA_FOLDER, refused.kind());
         assertThrows(
                 BackupException.class,
-                () -> new Restore(config(1), BUMP + 1, false, false, "test").run(file, bytes -> {}));
+                () -> new Restore(config(1), BUMP + 1, false, false, "test").run(file, Progress.NONE));
     }
 
     /** The restored Raft snapshot names the members: a node that was restored alone would elect itself among others. */
@@ -230,7 +240,7 @@ class RestoreTest {
         assertThrows(Killed.class, () -> restore(config, false, killedAfter(Step.MARKED)));
         Path inside = Files.move(file, config.dataDir().resolve("saved.backup"));
         BackupException refused = assertThrows(
-                BackupException.class, () -> new Restore(config, BUMP, true, false, "test").run(inside, bytes -> {}));
+                BackupException.class, () -> new Restore(config, BUMP, true, false, "test").run(inside, Progress.NONE));
         assertEquals(Kind.IN_THE_WAY, refused.kind());
         assertTrue(Files.exists(inside));
     }
@@ -245,7 +255,7 @@ class RestoreTest {
     }
 
     private Restore.Result restore(NodeConfig config, boolean moveAside, Restore.Observer observer) throws Exception {
-        return new Restore(config, BUMP, moveAside, false, "test", observer).run(file, bytes -> {});
+        return new Restore(config, BUMP, moveAside, false, "test", observer).run(file, Progress.NONE);
     }
 
     /** @return the digest of the restored store */

@@ -16,12 +16,14 @@ import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -44,9 +46,16 @@ public final class RaftBootstrap {
      * @param store was {@linkplain RestoredStore#rebase rebased}
      * @param folder must not exist; has to be on the store's file system, as the snapshot consists of hard links
      * @param version of this software, written into the snapshot
+     * @param known adds the digests of the store's files that need not be read again
      * @throws IOException when it cannot be created
      */
-    public static void make(Scheduler scheduler, NodeConfig config, Path folder, Store store, String version)
+    public static void make(
+            Scheduler scheduler,
+            NodeConfig config,
+            Path folder,
+            Store store,
+            String version,
+            Consumer<KnownDigests> known)
             throws IOException {
         String groupId = JRaftOptions.groupId(config.clusterId(), "restore");
         JRaftGlobals.prepareGroup(groupId);
@@ -63,6 +72,7 @@ public final class RaftBootstrap {
         options.setLastLogIndex(store.appliedIndex());
         Metrics metrics = new Metrics(); // never scraped
         RaftStorage storage = RaftStorage.open(scheduler, config.limits(), folder, store, version, null, metrics);
+        known.accept(storage.snapshots().digests());
         options.setServiceFactory(storage.serviceFactory());
         options.setFsm(new SnapshotOnly(storage.snapshots()));
         options.setLogUri(folder.resolve("log").toString());

@@ -44,6 +44,7 @@ import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.storage.Disk;
@@ -307,7 +308,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     MemberMonitor.INTERVAL,
                     new MemberMonitor(context, sender, level, lag, snapshots, raftMetrics, timer));
             monitorDisk(context, admin);
-            storage.space().start();
+            storage.space().start(storage.health()::damaged);
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
             return new RaftService(this, writes, log, admin, context, reports);
         }
@@ -413,6 +414,11 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
     /** Says that a file of the store is damaged. The node exits as soon as the others are a quorum without it. */
     public void damaged(DamagedException found) {
         resources.storage.health().damaged(found);
+    }
+
+    /** Those of the store's files, as the snapshots have computed them. */
+    public KnownDigests digests() {
+        return resources.storage.snapshots().digests();
     }
 
     @Override

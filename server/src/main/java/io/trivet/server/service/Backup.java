@@ -2,11 +2,13 @@ package io.trivet.server.service;
 
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** A backup that is ready to be written, once. No other can be made until it is closed. */
 public final class Backup implements AutoCloseable {
@@ -14,17 +16,25 @@ public final class Backup implements AutoCloseable {
     private final Path checkpoint;
     private final Executor thread;
     private final Runnable taken;
+    private final Consumer<DamagedException> damaged;
     private final Runnable ended;
 
     /**
      * @param taken called once the whole backup is written
      * @param ended called once the checkpoint is not needed any more
      */
-    Backup(CheckpointManifest manifest, Path checkpoint, Executor thread, Runnable taken, Runnable ended) {
+    Backup(
+            CheckpointManifest manifest,
+            Path checkpoint,
+            Executor thread,
+            Runnable taken,
+            Consumer<DamagedException> damaged,
+            Runnable ended) {
         this.manifest = manifest;
         this.checkpoint = checkpoint;
         this.thread = thread;
         this.taken = taken;
+        this.damaged = damaged;
         this.ended = ended;
     }
 
@@ -50,7 +60,12 @@ public final class Backup implements AutoCloseable {
      * @throws StoreException when the checkpoint cannot be read
      */
     public void writeTo(OutputStream out) throws IOException {
-        BackupFile.write(checkpoint, out);
+        try {
+            BackupFile.write(checkpoint, out);
+        } catch (DamagedException e) {
+            damaged.accept(e);
+            throw e;
+        }
         taken.run();
     }
 

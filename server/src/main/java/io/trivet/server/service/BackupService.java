@@ -9,6 +9,7 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
@@ -43,6 +44,7 @@ public final class BackupService implements AutoCloseable {
     private final Store store;
     private final Path folder;
     private final String version;
+    private final KnownDigests digests;
     private final Consumer<DamagedException> damaged;
     private final BackupMetrics metrics;
     private final ExecutorService thread;
@@ -53,6 +55,7 @@ public final class BackupService implements AutoCloseable {
      *
      * @param folder for checkpoints only; must be on the store's file system
      * @param version of this software, written into backups
+     * @param digests those of the snapshots, so that a backup begins without reading the whole store
      * @param damaged receives what a backup finds to be damaged in the store
      * @throws StoreException when the folder cannot be emptied
      */
@@ -62,8 +65,10 @@ public final class BackupService implements AutoCloseable {
             Store store,
             Path folder,
             String version,
+            KnownDigests digests,
             Consumer<DamagedException> damaged,
             Metrics metrics) {
+        this.digests = digests;
         this.damaged = damaged;
         this.scheduler = scheduler;
         this.log = log;
@@ -108,13 +113,14 @@ public final class BackupService implements AutoCloseable {
             Path checkpoint = folder.resolve("checkpoint");
             long applied = store.appliedIndex();
             store.checkpoint(checkpoint);
-            CheckpointManifest manifest = CheckpointManifest.write(checkpoint, version, Instant.now());
+            CheckpointManifest manifest = CheckpointManifest.write(checkpoint, version, Instant.now(), digests);
             manifest.requireIndex(applied);
             return new Backup(
                     manifest,
                     checkpoint,
                     thread,
                     () -> metrics.taken(manifest.created(), Duration.ofNanos(scheduler.nanoTime() - begun)),
+                    damaged,
                     this::ended);
         } catch (StoreException e) {
             empty();

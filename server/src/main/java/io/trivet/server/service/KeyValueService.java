@@ -265,8 +265,10 @@ public final class KeyValueService {
 
     /** Looks a key up on this thread; null when that might take long. */
     private @Nullable Read tryLookUp(byte[] key) {
-        if (store.isCached(key) || !diskLatency.isQuick()) {
-            return fromStore(() -> store.tryRead(key, false));
+        boolean isQuick = diskLatency.isQuick();
+        Read cached = store.isCached(key) || !isQuick ? fromStore(() -> store.tryRead(key, false)) : null;
+        if (cached != null || !isQuick) { // a row may be cached, and its long value in a file
+            return cached;
         }
         long begun = scheduler.nanoTime();
         Read read = fromStore(() -> store.tryRead(key, true));

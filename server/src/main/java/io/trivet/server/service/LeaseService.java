@@ -3,7 +3,7 @@ package io.trivet.server.service;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.storage.Lease;
+import io.trivet.statemachine.expiry.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -11,6 +11,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.list.ListRequest;
+import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.locks.LockQuery;
 import java.time.Duration;
@@ -60,8 +61,18 @@ public final class ListService implements AutoCloseable {
         Deadline deadline = deadline(options.timeout());
         return keys.whenFresh(options, thread, pages, () -> {
             Duration staleness = staleness(options);
-            return new KvList(page(this::fromStore, request, deadline), options.consistency(), staleness);
+            ListResult.Page page = request.detail() == Detail.COUNT
+                    ? count(request, deadline)
+                    : page(this::fromStore, request, deadline);
+            return new KvList(page, options.consistency(), staleness);
         });
+    }
+
+    /** In one view, where its revision stays the newest while others write: a count of an earlier one has to read each row. */
+    private ListResult.Page count(ListRequest request, Deadline deadline) {
+        try (HeldView view = keys.fromStore(store::hold)) {
+            return page(view::list, request, deadline);
+        }
     }
 
     /** Lists locks. One list is read at a time, and a few wait for that; more are refused as overloaded. */

@@ -6,7 +6,9 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.History;
 import io.trivet.statemachine.storage.Keys;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,6 +63,7 @@ public final class ChangeReader {
         List<KeyChange> changes = new ArrayList<>();
         List<byte @Nullable []> next = nextRows();
         History history = new History(view, state::compactedRevision);
+        LongValues values = new LongValues(view);
         long bytes = 0;
         for (int i = 0; i < found.size(); i++) {
             Found at = found.get(i);
@@ -73,7 +76,7 @@ public final class ChangeReader {
                 row = history.rowAt(key, view.get(Family.LATEST, key), Math.max(at.revision(), revision - 1));
             }
             KeyChange change = new KeyChange(at.revision(), at.ordinal(), at.change(), row);
-            changes.add(change);
+            changes.add(change.whole(values));
             bytes += change.bytes();
         }
         return upTo(revision, ordinal, changes);
@@ -113,7 +116,8 @@ public final class ChangeReader {
                 }
                 if (isWanted) {
                     found.add(new Found(at, place.getInt(), change));
-                    wantedBytes += row.length;
+                    wantedBytes +=
+                            row.length + (change.previous() == null ? 0 : RecordCodec.bytesApart(change.previous()));
                     revisions += isOneMore ? 1 : 0;
                     last = at;
                 }

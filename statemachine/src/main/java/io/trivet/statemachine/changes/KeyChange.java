@@ -4,6 +4,7 @@ import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.RecordCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,11 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
     /** A record that a watch begins with, as if it were new. */
     public static KeyChange created(long revision, int ordinal, byte[] key, KeyRecord record) {
         return new KeyChange(revision, ordinal, new Change(Kind.PUT, key, null), RecordCodec.encode(record));
+    }
+
+    /** The same with the values that are stored apart. Only such changes leave the store. */
+    public KeyChange whole(LongValues values) {
+        return new KeyChange(revision, ordinal, values.whole(change), values.whole(row));
     }
 
     public byte[] key() {
@@ -49,12 +55,11 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
     public @Nullable Holder holder() {
         return row == null || !RecordCodec.isLock(row)
                 ? null
-                : RecordCodec.decode(row).holder();
+                : RecordCodec.decodeWithoutValue(row).holder();
     }
 
     /** How many bytes its key and its records have. */
     public int bytes() {
-        byte[] previous = change.previous();
-        return change.key().length + (previous == null ? 0 : previous.length) + (row == null ? 0 : row.length);
+        return change.key().length + RecordCodec.wholeBytes(change.previous()) + RecordCodec.wholeBytes(row);
     }
 }

@@ -5,10 +5,10 @@ import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
-import io.trivet.statemachine.storage.TableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -99,8 +99,8 @@ public record CheckpointManifest(
                         "the checkpoint's file " + file + " has " + size + " bytes instead of " + bytes, null);
             } else if (!CheckpointManifest.sha256(file).equals(sha256)) {
                 throw new DamagedException("the checkpoint's file " + file + " is damaged: its SHA-256 differs", null);
-            } else if (TableFiles.isOne(Path.of(name))) {
-                TableFiles.verify(file);
+            } else if (ImmutableFiles.isOne(Path.of(name))) {
+                ImmutableFiles.verify(file, name);
             }
         }
     }

@@ -1,36 +1,58 @@
 package io.trivet.statemachine.checkpoint;
 
-import io.trivet.statemachine.storage.TableFiles;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.storage.ImmutableFiles;
+import io.trivet.statemachine.storage.Meta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digests of the table files of a store's last checkpoint, so that the next one reads only what is new. RocksDB never
- * changes a table file, and a checkpoint has it by another name of the same inode; inode, size and time of change together
+ * The digests of the {@link ImmutableFiles} of a store's last checkpoint, so that the next one reads only what is new. RocksDB never
+ * changes such a file, and a checkpoint has it by another name of the same inode; inode, size and time of change together
  * tell whether it is the same. A digest is always that of what RocksDB wrote: a new file must pass its own checksums, and one
- * that the disk damages later keeps its digest, so a verification of the checkpoint finds the damage. Any thread.
+ * that the disk damages later keeps its digest, so a verification of the checkpoint finds the damage. Any thread; none waits for another.
  */
 public final class KnownDigests {
     private record Identity(Object inode, long bytes, FileTime changed) {}
 
-    private final Map<Identity, String> known = new HashMap<>();
+    private final Map<Identity, String> known = new ConcurrentHashMap<>();
+
+    /**
+     * Takes the digests of a checkpoint from its manifest: the store shares most files with it after a start, and all once it has loaded it.
+     * Releases up to 0.5.0 computed digests of damaged files too, so those of their formats are not taken.
+     */
+    public void learn(Path checkpoint, CheckpointManifest manifest) {
+        if (manifest.storeFormat() < Meta.format(Level.SIXTH_RELEASE)) {
+            return;
+        }
+        for (CheckpointManifest.Part part : manifest.parts()) {
+            try {
+                Identity identity = identity(checkpoint.resolve(part.name()));
+                if (identity != null && identity.bytes() == part.bytes()) {
+                    known.put(identity, part.sha256());
+                }
+            } catch (IOException e) {
+                // The next checkpoint reads this file, if the store has it.
+            }
+        }
+    }
 
     /**
      * The SHA-256 of each file, in lower-case hexadecimal, in the same order. Forgets what is not among them.
      *
-     * @throws DamagedException when a new table file is damaged
+     * @throws DamagedException when a new file is damaged
      */
-    synchronized List<String> sha256(List<Path> files) throws IOException {
+    List<String> sha256(List<Path> files) throws IOException {
         Set<Identity> found = new HashSet<>();
         List<String> digests = new ArrayList<>();
         for (Path file : files) {
@@ -38,8 +60,8 @@ public final class KnownDigests {
             String digest = identity == null ? null : known.get(identity);
             if (digest == null) {
                 digest = CheckpointManifest.sha256(file);
-                if (TableFiles.isOne(file)) {
-                    TableFiles.verify(file); // after the digest, which so covers no damage
+                if (ImmutableFiles.isOne(file)) {
+                    ImmutableFiles.verify(file); // after the digest, which so covers no damage
                 }
             }
             if (identity != null) {
@@ -54,7 +76,7 @@ public final class KnownDigests {
 
     /** Null for a file that may change under its inode, and where the file system has no inodes. */
     private static @Nullable Identity identity(Path file) throws IOException {
-        if (!TableFiles.isOne(file)) {
+        if (!ImmutableFiles.isOne(file)) {
             return null;
         }
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);

@@ -1,10 +1,12 @@
 package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
-import io.trivet.statemachine.storage.Leases;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.SupersededValues;
 
 /** What a restore and a takeover both do to a store, because the old cluster may have gone on from this state. */
 public final class Rebase {
@@ -17,8 +19,10 @@ public final class Rebase {
      * @return the state that the caller must write with the batch, as {@link StoreState#rebased} makes it
      * @throws IllegalArgumentException when no revision could follow
      */
-    public static StoreState into(Batch batch, StoreState state, Leases leases, int level, long bump) {
+    public static StoreState into(
+            Database database, Batch batch, StoreState state, Leases leases, int level, long bump) {
         StoreState rebased = state.rebased(bump);
+        SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1);
         batch.clear(Family.HISTORY);
         batch.clear(Family.CHANGES);
         if (level >= Level.THIRD_RELEASE) {

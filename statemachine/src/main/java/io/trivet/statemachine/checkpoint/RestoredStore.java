@@ -3,10 +3,10 @@ package io.trivet.statemachine.checkpoint;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Tokens;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
-import io.trivet.statemachine.storage.Leases;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
@@ -38,12 +38,13 @@ public final class RestoredStore {
         try (Database database = Database.open(directory, options);
                 Batch batch = database.batch()) {
             StoreState state = Meta.open(database);
-            Meta.putState(batch, Rebase.into(batch, state, new Leases(database), Meta.level(database), bump));
+            Meta.putState(batch, Rebase.into(database, batch, state, new Leases(database), Meta.level(database), bump));
             Meta.transfer(batch, clusterId);
             database.write(batch);
             database.flush();
-            database.compact(Family.HISTORY);
-            database.compact(Family.CHANGES);
+            database.files().compact(Family.HISTORY);
+            database.files().compact(Family.CHANGES);
+            database.files().compact(Family.VALUES);
         }
     }
 

@@ -16,6 +16,7 @@ package io.trivet.statemachine.command;
  *       have the order of its operations, and there are users and roles
  *   <li>the fifth release: {@link Command.TakeOver}, which raises a store of any level to this one; members ask each other
  *       for their metrics
+ *   <li>the sixth release: long values are stored apart from their rows, and locks have an index
  * </ol>
  */
 public final class Level {
@@ -40,8 +41,11 @@ public final class Level {
     /** That of the fifth release. */
     public static final int FIFTH_RELEASE = 7;
 
+    /** That of the sixth release. */
+    public static final int SIXTH_RELEASE = 8;
+
     /** That of this build. */
-    public static final int NEWEST = FIFTH_RELEASE;
+    public static final int NEWEST = SIXTH_RELEASE;
 
     private Level() {}
 }

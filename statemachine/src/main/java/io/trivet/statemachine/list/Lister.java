@@ -1,6 +1,7 @@
 package io.trivet.statemachine.list;
 
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult.Entry;
@@ -12,13 +13,16 @@ import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.ExpiryRows;
+import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.RecordFields;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one page of a list from one view of the store. One thread, once. */
@@ -33,7 +37,7 @@ public final class Lister {
     private long count;
     private long bytes;
 
-    /** Makes the entry for a key and its row. */
+    /** Makes the entry for a key and its row. It reads a value only if that is wanted. */
     private interface Decoder {
         Found decode(byte[] key, byte[] row);
     }
@@ -50,13 +54,19 @@ public final class Lister {
      * @param time by which records expire
      */
     public static ListResult list(View view, ClusterTime time, ListRequest request) {
-        return list(
-                view, request, (key, row) -> new Item(key, ExpiryRows.withExpiry(view, time, RecordCodec.decode(row))));
+        LongValues values = new LongValues(view);
+        Function<byte[], KeyRecord> record =
+                request.detail() == Detail.RECORD ? values::record : RecordCodec::decodeWithoutValue;
+        return list(view, request, (key, row) -> new Item(key, ExpiryRows.withExpiry(view, time, record.apply(row))));
     }
 
     /** Lists records as {@link Row}s. */
     public static ListResult rows(View view, ListRequest request) {
-        return list(view, request, (key, row) -> new Row(key, RecordCodec.fields(row)));
+        LongValues values = new LongValues(view);
+        Function<byte[], RecordFields> fields = request.detail() == Detail.RECORD
+                ? values::fields
+                : row -> RecordCodec.fields(row).withoutValue();
+        return list(view, request, (key, row) -> new Row(key, fields.apply(row)));
     }
 
     private static ListResult list(View view, ListRequest request, Decoder decoder) {
@@ -134,9 +144,6 @@ public final class Lister {
             return;
         }
         Found found = decoder.decode(walk.key(), row);
-        if (request.detail() == Detail.WITHOUT_VALUE) {
-            found = found.withoutValue();
-        }
         bytes += walk.key().length + found.fields().valueLength();
         entries.add(found);
     }

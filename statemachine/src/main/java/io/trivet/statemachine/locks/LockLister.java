@@ -3,18 +3,19 @@ package io.trivet.statemachine.locks;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.LockRequest;
+import io.trivet.statemachine.expiry.ExpiryRows;
+import io.trivet.statemachine.expiry.LockIndex;
+import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.locks.LockList.Client;
 import io.trivet.statemachine.locks.LockList.Lock;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.ExpiryRows;
 import io.trivet.statemachine.storage.KeyRecord;
-import io.trivet.statemachine.storage.LockWaiters;
+import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -26,9 +27,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Finds the locks in a view. The store has no index of them, but each lock expires or has waiters, so the rows of {@link ExpiryRows}
- * and {@link LockWaiters} name all candidates. These come in no useful order: it keeps the first names and drops the others. A dropped
- * name never comes back, so a lock that stays has all its clients. One thread.
+ * Finds the locks in a view. The {@link LockIndex} and the rows of {@link LockWaiters} name all candidates; while the index is incomplete,
+ * those of {@link ExpiryRows} do, as each lock expires. Most of them come in no useful order: it keeps the first names and drops the others.
+ * A dropped name never comes back, so a lock that stays has all its clients. One thread.
  */
 public final class LockLister {
     /** The look-up of a record takes about as long as so many steps to the next row, and one more for some bytes of it. */
@@ -77,15 +78,24 @@ public final class LockLister {
     }
 
     private LockList list(Accounts accounts) {
-        boolean isComplete = walk(() -> ExpiryRows.visitKeysOfLeases(view, this::visitQueueKey));
+        boolean isIndexed = LockIndex.isComplete(view);
+        KeyRange queueKeys =
+                new KeyRange(query.names().start(), null); // a name may be in the range, and its keys behind it
+        boolean isComplete = walk(() -> isIndexed
+                ? LockIndex.visitQueueKeys(view, queueKeys, this::visitQueueKey)
+                : ExpiryRows.visitKeysOfLeases(view, this::visitQueueKey));
         if (!isComplete) {
             found.clear(); // the holder of any queue may be among the keys that are left
         }
         isComplete &= walk(() ->
                 LockWaiters.visitWaiting(view, time, token -> accounts.isCurrent(token, time), this::visitWaiter));
-        isComplete &= walk(() -> ExpiryRows.visitKeysWithTtl(view, query.maxRows(), this::visitRecord));
-        isComplete &= walk(() -> ExpiryRows.visitKeysOfLeases(view, (key, lease) -> visitRecord(key)));
-        isComplete &= walk(this::readCandidates);
+        if (isIndexed) {
+            isComplete &= walk(() -> LockIndex.visitLocks(view, query.names(), this::visitLock) || rowsLeft > 0);
+        } else {
+            isComplete &= walk(() -> ExpiryRows.visitKeysWithTtl(view, query.maxRows(), this::visitRecord));
+            isComplete &= walk(() -> ExpiryRows.visitKeysOfLeases(view, (key, lease) -> visitRecord(key)));
+            isComplete &= walk(this::readCandidates);
+        }
         List<Lock> locks = firstLocks();
         return new LockList(Meta.state(view).revision(), locks, locks.size() < found.size(), isComplete);
     }
@@ -96,11 +106,10 @@ public final class LockLister {
         return reachesEnd.getAsBoolean();
     }
 
-    /** A key of a queue is its name, a slash, and the key's own lease in hex. A client sees a queue whole or not at all. */
+    /** A client sees a queue whole or not at all. */
     private boolean visitQueueKey(byte[] key, long lease) {
-        byte[] end = ("/" + Long.toHexString(lease)).getBytes(StandardCharsets.US_ASCII);
-        int slash = key.length - end.length;
-        if (slash >= 0 && Arrays.equals(key, slash, key.length, end, 0, end.length)) {
+        int slash = LockIndex.queueNameLength(key, lease);
+        if (slash >= 0) {
             Name name = new Name(Arrays.copyOf(key, slash), true);
             if (isWanted(name, KeyRange.ofPrefix(Arrays.copyOf(key, slash + 1)))) {
                 KeyRecord record = record(row(key));
@@ -123,6 +132,15 @@ public final class LockLister {
             lock.add(number, Client.ofRequest(request.value()));
         }
         return --rowsLeft > 0;
+    }
+
+    /** These come in the order of their names, so it stops behind the last one that fits. */
+    private boolean visitLock(byte[] key) {
+        Name name = new Name(key, false);
+        if (!found.containsKey(name) && isWanted(name, KeyRange.ofKey(key))) {
+            addHolder(name, row(key));
+        }
+        return --rowsLeft > 0 && fits(name);
     }
 
     private boolean visitRecord(byte[] key) {
@@ -168,7 +186,11 @@ public final class LockLister {
         return query.names().contains(name.bytes())
                 && allowed != null
                 && allowed.getValue().contains(keys)
-                && (found.size() <= query.limit() || ORDER.compare(name, found.lastKey()) <= 0);
+                && fits(name);
+    }
+
+    private boolean fits(Name name) {
+        return found.size() <= query.limit() || ORDER.compare(name, found.lastKey()) <= 0;
     }
 
     private void addHolder(Name name, byte[] row) {
@@ -188,12 +210,12 @@ public final class LockLister {
 
     private byte[] row(byte[] key) {
         byte[] row = Objects.requireNonNull(view.get(Family.LATEST, key), "the record of a key that meta names");
-        rowsLeft -= ROWS_OF_LOOKUP + row.length / BYTES_OF_ROW;
+        rowsLeft -= ROWS_OF_LOOKUP + RecordCodec.wholeBytes(row) / BYTES_OF_ROW;
         return row;
     }
 
     private KeyRecord record(byte[] row) {
-        return ExpiryRows.withExpiry(view, time, RecordCodec.decode(row));
+        return ExpiryRows.withExpiry(view, time, new LongValues(view).record(row));
     }
 
     private List<Lock> firstLocks() {

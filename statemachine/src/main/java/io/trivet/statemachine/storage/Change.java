@@ -65,6 +65,9 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
             batch.put(Family.HISTORY, Keys.history(key, revision), noted(ordinal));
             batch.put(Family.HISTORY, Keys.note(revision, ordinal), key);
         }
+        if (previous != null && RecordCodec.isValueApart(previous)) {
+            batch.put(Family.HISTORY, Keys.supersededValue(revision, ordinal), SupersededValues.note(previous));
+        }
     }
 
     /** What {@code history} has at {@link Keys#history}: the ordinal, unless it is 0. */

@@ -8,12 +8,9 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.RecentPuts.Put;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -22,25 +19,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
-import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.IndexType;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
-import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.ReadOptions;
@@ -48,16 +35,14 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.RocksObject;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
-import org.rocksdb.SstFileManager;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB, which only this class and {@link Scan} know. Its write-ahead log is off, because the Raft log is one: what
+ * One RocksDB, which only this package knows. Its write-ahead log is off, because the Raft log is one: what
  * was not flushed is lost with the process and applied again. All families flush together, so what is found after a crash
  * is the state right after some earlier {@link #write}.
  *
@@ -66,26 +51,6 @@ import org.rocksdb.WriteOptions;
  * {@link StoreException} when RocksDB fails and after close.
  */
 public final class Database implements RowSource, AutoCloseable {
-    private static final int BLOOM_BITS_A_KEY = 10;
-
-    /** Data goes first: what is read again is in the row cache, and a look-up needs two blocks of indexes for one of data. */
-    private static final double SHARE_OF_CACHE_FOR_INDEXES = 0.8;
-
-    private static final int INDEX_PIECE_BYTES = 4 << 10;
-
-    /** RocksDB keeps open files in 64 shards, unless it is told otherwise, and at least one in each whatever the limit. */
-    private static final int FILES_A_SHARD = 8;
-
-    private static final int BACKGROUND_JOBS = 2;
-    private static final long INFO_LOG_BYTES = 1 << 20;
-    private static final int INFO_LOGS = 3;
-
-    /** Normal levels have ten times as much as the one above; so a compaction of a file or two is below this. */
-    private static final long MAX_COMPACTION_BYTES = 512L << 20;
-
-    /** More than all table files will ever take. RocksDB would refuse writes beyond its limit, which is for compactions alone. */
-    private static final long UNREACHABLE_BYTES = 1L << 50;
-
     static {
         RocksDB.loadLibrary();
         // Compactions, of every database in this process, come in bursts that would take most of a small machine from
@@ -99,15 +64,19 @@ public final class Database implements RowSource, AutoCloseable {
         LATEST,
         HISTORY,
         CHANGES,
-        META;
+        META,
+
+        /** The {@link LongValues}. It is RocksDB's default family, which earlier releases have too and leave empty. */
+        VALUES;
 
         public byte[] rocksName() {
-            return name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
+            String name = this == VALUES ? "default" : name().toLowerCase(Locale.ROOT);
+            return name.getBytes(StandardCharsets.US_ASCII);
         }
     }
 
     private final Path folder;
-    private final Deque<RocksObject> resources = new ArrayDeque<>();
+    private final NativeObjects natives = new NativeObjects();
     private final Map<Family, ColumnFamilyHandle> families = new EnumMap<>(Family.class);
     private final Map<Family, DeletedRanges> deletedRanges = new EnumMap<>(Family.class);
     private final RecentPuts recentPuts = new RecentPuts();
@@ -118,13 +87,15 @@ public final class Database implements RowSource, AutoCloseable {
     /** Held while a batch is written and while a deleted range is added, so that no row comes into one unseen. */
     private final ReentrantLock writing = new ReentrantLock();
 
-    private final ReadOptions readOptions = keep(new ReadOptions());
-    private final ReadOptions memoryOnly = keep(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
-    private final WriteOptions writeOptions = keep(new WriteOptions().setDisableWAL(true));
-    private final CompactRangeOptions reclaiming =
-            keep(new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
-    private final SstFileManager tableFiles;
+    private final ReadOptions readOptions = natives.keep(new ReadOptions());
+    private final ReadOptions memoryOnly = natives.keep(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
+    private final WriteOptions writeOptions = natives.keep(new WriteOptions().setDisableWAL(true));
     private final RocksDB rocks;
+    private final DatabaseFiles files;
+
+    /** How many bytes of long values were deleted since it was opened. Written under {@link #writing}. */
+    private final AtomicLong deletedValueBytes = new AtomicLong();
+
     private volatile boolean closed;
 
     private enum Mode {
@@ -135,15 +106,15 @@ public final class Database implements RowSource, AutoCloseable {
 
     private Database(Path folder, StoreOptions options, Mode mode) throws RocksDBException {
         this.folder = folder;
-        tableFiles = keep(new SstFileManager(Env.getDefault()));
-        tableFiles.setCompactionBufferSize(UNREACHABLE_BYTES);
         boolean opened = false;
         try {
-            rocks = openRocks(options, mode);
+            RocksOptions tuned = new RocksOptions(options, natives);
+            rocks = openRocks(tuned, mode);
+            files = new DatabaseFiles(this, rocks, tuned.fileManager(), natives);
             opened = true;
         } finally {
             if (!opened) {
-                release();
+                natives.close();
             }
         }
     }
@@ -182,7 +153,7 @@ public final class Database implements RowSource, AutoCloseable {
             found = RocksDB.listColumnFamilies(options, folder.toString());
         }
         for (byte[] name : found) {
-            boolean known = Arrays.equals(name, RocksDB.DEFAULT_COLUMN_FAMILY);
+            boolean known = false;
             for (Family family : Family.values()) {
                 known |= Arrays.equals(name, family.rocksName());
             }
@@ -193,104 +164,23 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    private RocksDB openRocks(StoreOptions options, Mode mode) throws RocksDBException {
-        LRUCache cache = keep(new LRUCache(options.blockCacheBytes(), -1, false, SHARE_OF_CACHE_FOR_INDEXES));
-        BloomFilter bloom = keep(new BloomFilter(BLOOM_BITS_A_KEY));
-        ColumnFamilyOptions plain = familyOptions(options, tables(cache));
-        ColumnFamilyOptions lookedUp = familyOptions(options, lookedUpTables(cache, bloom));
-        List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, plain));
-        for (Family family : Family.values()) {
-            descriptors.add(new ColumnFamilyDescriptor(family.rocksName(), isLookedUp(family) ? lookedUp : plain));
-        }
+    private RocksDB openRocks(RocksOptions options, Mode mode) throws RocksDBException {
+        List<ColumnFamilyDescriptor> descriptors = Arrays.stream(Family.values())
+                .map(family -> new ColumnFamilyDescriptor(family.rocksName(), options.of(family)))
+                .toList();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        DBOptions databaseOptions = databaseOptions(options, mode == Mode.CREATE);
-        RocksDB opened = keep(
+        DBOptions databaseOptions = options.ofDatabase(mode == Mode.CREATE);
+        RocksDB opened = natives.keep(
                 mode == Mode.READ
                         ? RocksDB.openReadOnly(databaseOptions, folder.toString(), descriptors, handles)
                         : RocksDB.open(databaseOptions, folder.toString(), descriptors, handles));
-        handles.forEach(this::keep);
-        Iterator<ColumnFamilyHandle> named = handles.listIterator(1);
+        handles.forEach(natives::keep);
+        Iterator<ColumnFamilyHandle> named = handles.iterator();
         for (Family family : Family.values()) {
             families.put(family, named.next());
             deletedRanges.put(family, new DeletedRanges());
         }
         return opened;
-    }
-
-    /** Whether rows are looked up that are mostly not in memory, or not there: records, and what writes with an idempotency key did. */
-    private static boolean isLookedUp(Family family) {
-        return family == Family.LATEST || family == Family.META;
-    }
-
-    private DBOptions databaseOptions(StoreOptions options, boolean create) {
-        return keep(new DBOptions())
-                .setCreateIfMissing(create)
-                .setErrorIfExists(create)
-                .setCreateMissingColumnFamilies(create)
-                .setSstFileManager(tableFiles)
-                .setAtomicFlush(true)
-                .setAvoidFlushDuringShutdown(true)
-                .setParanoidChecks(true)
-                .setDbWriteBufferSize(options.writeBufferBytes())
-                .setMaxOpenFiles(options.openFiles())
-                .setTableCacheNumshardbits(log2(options.openFiles() / FILES_A_SHARD))
-                .setMaxBackgroundJobs(BACKGROUND_JOBS)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setMaxLogFileSize(INFO_LOG_BYTES)
-                .setKeepLogFileNum(INFO_LOGS)
-                .setStatsDumpPeriodSec(0)
-                .setStatsPersistPeriodSec(0);
-    }
-
-    /** Rounded down, and 0 for 0. */
-    private static int log2(int number) {
-        return Integer.numberOfTrailingZeros(Integer.highestOneBit(Math.max(1, number)));
-    }
-
-    private ColumnFamilyOptions familyOptions(StoreOptions options, BlockBasedTableConfig tables) {
-        return keep(new ColumnFamilyOptions())
-                .setWriteBufferSize(options.writeBufferBytes())
-                .setMaxWriteBufferNumber(2)
-                .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
-                // The same on all levels, so that RocksDB can move a new file down without rewriting it.
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(tables);
-    }
-
-    private static BlockBasedTableConfig tables(LRUCache cache) {
-        return new BlockBasedTableConfig()
-                .setBlockCache(cache)
-                .setCacheIndexAndFilterBlocks(true)
-                .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setPinL0FilterAndIndexBlocksInCache(true);
-    }
-
-    /**
-     * For look-ups of single keys, however many there are: the index and the filter of a table file are in pieces of the
-     * size of a block, of which a look-up needs one each. In one piece they are the better part of a megabyte, and with ten
-     * million keys the cache holds few of them.
-     */
-    private static BlockBasedTableConfig lookedUpTables(LRUCache cache, BloomFilter bloom) {
-        return tables(cache)
-                .setFilterPolicy(bloom)
-                .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
-                .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true)
-                .setMetadataBlockSize(INDEX_PIECE_BYTES)
-                .setPinTopLevelIndexAndFilter(true);
-    }
-
-    /** Hands a native object over to {@link #release}, which frees the youngest first. */
-    private <T extends RocksObject> T keep(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
-    private void release() {
-        while (!resources.isEmpty()) {
-            resources.pop().close();
-        }
     }
 
     /** Frees everything native; changes that were not flushed are lost. */
@@ -302,8 +192,12 @@ public final class Database implements RowSource, AutoCloseable {
                 held.clear();
             }
             closed = true;
-            release();
+            natives.close();
         }
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     Path folder() {
@@ -345,7 +239,7 @@ public final class Database implements RowSource, AutoCloseable {
     public record Found(byte @Nullable [] row) {}
 
     /** As {@link #get}, but null where it would have to read a file. */
-    @Nullable Found tryGet(Family family, byte[] key) {
+    public @Nullable Found tryGet(Family family, byte[] key) {
         checkOpen();
         try {
             return new Found(rocks.get(family(family), memoryOnly, key));
@@ -434,6 +328,7 @@ public final class Database implements RowSource, AutoCloseable {
             }
             rocks.write(writeOptions, batch.rows);
             recentPuts.add(List.copyOf(batch.puts), rocks.getLatestSequenceNumber());
+            deletedValueBytes.addAndGet(batch.deletedValueBytes);
         } catch (RocksDBException e) {
             throw failed("write " + folder, e);
         } finally {
@@ -441,104 +336,44 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** Puts everything written so far on disk. */
-    public void flush() {
-        checkOpen();
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            rocks.flush(options, List.copyOf(families.values()));
-        } catch (RocksDBException e) {
-            throw failed("flush " + folder, e);
-        }
-    }
-
-    public StoreFigures figures() {
-        checkOpen();
-        return new StoreFigures(
-                sum("rocksdb.size-all-mem-tables"),
-                property("rocksdb.block-cache-usage"),
-                sum("rocksdb.live-sst-files-size"),
-                sum("rocksdb.estimate-pending-compaction-bytes"),
-                property("rocksdb.num-running-flushes"),
-                property("rocksdb.num-running-compactions"),
-                property("rocksdb.is-write-stopped") != 0);
-    }
-
-    /** How many bytes the rows of a family take, in files and in memory. */
-    public long bytes(Family family) {
-        checkOpen();
-        try {
-            return rocks.getLongProperty(family(family), "rocksdb.live-sst-files-size")
-                    + rocks.getLongProperty(family(family), "rocksdb.cur-size-all-mem-tables");
-        } catch (RocksDBException e) {
-            throw failed("ask RocksDB for the size of " + family, e);
-        }
-    }
-
-    /** Over all families. */
-    private long sum(String property) {
-        try {
-            return rocks.getAggregatedLongProperty(property);
-        } catch (RocksDBException e) {
-            throw failed("ask RocksDB for " + property, e);
-        }
-    }
-
-    /** Of the whole database, which any family tells. */
-    private long property(String property) {
-        try {
-            return rocks.getLongProperty(family(Family.LATEST), property);
-        } catch (RocksDBException e) {
-            throw failed("ask RocksDB for " + property, e);
-        }
-    }
-
-    /** Gives back the disk space of a family's deleted rows. */
-    public void compact(Family family) {
-        checkOpen();
-        try {
-            rocks.compactRange(family(family));
-        } catch (RocksDBException e) {
-            throw failed("compact " + folder, e);
-        }
-    }
-
-    /** Has no compaction begin of files that take more than so many bytes, as it may write as much. */
-    public void limitCompactions(long bytes) {
-        checkOpen();
-        tableFiles.setMaxAllowedSpaceUsage(tableFiles.getTotalSize() + UNREACHABLE_BYTES + Math.max(0, bytes));
+    /** How many bytes of long values were deleted since it was opened. */
+    long deletedValueBytes() {
+        return deletedValueBytes.get();
     }
 
     /**
-     * Gives back the disk space of deleted rows, some at a time: in each family of those that the table file with most
-     * deletions is about. May take long, until {@link #stopReclaiming}.
+     * Writes a batch of long values that were read from here, unless a value was deleted since, which must not come back.
+     *
+     * @param deletedBefore {@link #deletedValueBytes} before the first value was read
+     * @return whether it was written
      */
-    public void reclaim() {
-        checkOpen();
-        List<LiveFileMetaData> files = rocks.getLiveFilesMetaData();
-        for (Family family : Family.values()) {
-            files.stream()
-                    .filter(file -> Arrays.equals(file.columnFamilyName(), family.rocksName()))
-                    .filter(file -> file.numDeletions() > 0)
-                    .max(Comparator.<LiveFileMetaData>comparingInt(file -> file.level() == 0 ? 1 : 0)
-                            .thenComparingLong(LiveFileMetaData::numDeletions))
-                    .ifPresent(file -> reclaim(family, file));
-        }
-    }
-
-    /** A new file goes with its neighbours whatever the range; below, only what is in the range is written anew. */
-    private void reclaim(Family family, LiveFileMetaData file) {
-        byte[] last = file.level() == 0 ? file.smallestKey() : file.largestKey();
+    boolean rewrite(Batch batch, long deletedBefore) {
+        writing.lock();
         try {
-            rocks.compactRange(family(family), file.smallestKey(), last, reclaiming);
-        } catch (RocksDBException e) {
-            // There is no space for it yet, or it was stopped. A disk that fails shows where data is written.
+            boolean isCurrent = deletedValueBytes.get() == deletedBefore;
+            if (isCurrent) {
+                write(batch);
+            }
+            return isCurrent;
+        } finally {
+            writing.unlock();
         }
     }
 
-    /** Ends {@link #reclaim} soon, for good. */
-    public void stopReclaiming() {
-        if (!closed) {
-            reclaiming.setCanceled(true);
+    /** What its files take, and how they come to take less. */
+    public DatabaseFiles files() {
+        return files;
+    }
+
+    /** Puts everything written so far on disk. */
+    public void flush() {
+        checkOpen();
+        // Otherwise RocksDB first waits for compactions that are behind, for seconds, and all writes wait for a
+        // snapshot.
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            rocks.flush(options, List.copyOf(families.values()));
+        } catch (RocksDBException e) {
+            throw failed("flush " + folder, e);
         }
     }
 
@@ -552,7 +387,7 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    private ColumnFamilyHandle family(Family family) {
+    ColumnFamilyHandle family(Family family) {
         ColumnFamilyHandle handle = families.get(family);
         if (handle == null) {
             throw new AssertionError(family);
@@ -581,7 +416,7 @@ public final class Database implements RowSource, AutoCloseable {
         return (from, before, maxPassed) -> new Scan(rocks, folder, family(family), from, before, snapshot, maxPassed);
     }
 
-    private void checkOpen() {
+    void checkOpen() {
         if (closed) {
             throw new StoreException("the store in " + folder + " is closed");
         }
@@ -598,6 +433,7 @@ public final class Database implements RowSource, AutoCloseable {
     public final class Batch implements AutoCloseable {
         private final WriteBatch rows = new WriteBatch();
         private final List<Put> puts = new ArrayList<>();
+        private long deletedValueBytes;
 
         private Batch() {}
 
@@ -616,6 +452,12 @@ public final class Database implements RowSource, AutoCloseable {
             } catch (RocksDBException e) {
                 throw failed("write " + folder, e);
             }
+        }
+
+        /** Deletes a long value of some length. */
+        void deleteValue(byte[] key, int length) {
+            delete(Family.VALUES, key);
+            deletedValueBytes += length;
         }
 
         /** Deletes the rows from a key on and before another, however many, at the cost of one. */
@@ -649,6 +491,7 @@ public final class Database implements RowSource, AutoCloseable {
         public void reset() {
             rows.clear();
             puts.clear();
+            deletedValueBytes = 0;
         }
 
         @Override

@@ -55,8 +55,21 @@ public final class Keys {
         return ordinal > 0 ? row.putInt(ordinal).array() : row.array();
     }
 
+    /**
+     * Where {@code history} notes that a change superseded a {@linkplain LongValues long value}. These rows stand between the notes by
+     * revision and the keys, because no revision is negative.
+     */
+    public static byte[] supersededValue(long revision, int ordinal) {
+        return ByteBuffer.allocate(Short.BYTES + Long.BYTES + Integer.BYTES)
+                .putShort((short) 0)
+                .putLong(revision | Long.MIN_VALUE)
+                .putInt(ordinal)
+                .array();
+    }
+
+    /** @param rowKey of a {@link #note} or a {@link #supersededValue} */
     public static long notedRevision(byte[] rowKey) {
-        return ByteBuffer.wrap(rowKey).getLong(Short.BYTES);
+        return ByteBuffer.wrap(rowKey).getLong(Short.BYTES) & Long.MAX_VALUE;
     }
 
     /** @param rowKey a row of {@code history}, at least 8 bytes long */

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of {@code meta}: the format version, the cluster, its members, and the {@link StoreState}. The format follows the
  * cluster's {@link Level} and is one above it, so a build that is too old for the cluster refuses its store.
+ *
+ * <p>The keys of other rows are names too, or begin with a number: 1 and 2 {@code KeptOutcomes}, 3 to 5 {@code ExpiryRows}, 6 and 7 {@code
+ * LockWaiters}, 8 to 10 tokens and roles, 11 and 12 {@code LockIndex}.
  */
 public final class Meta {
     /** The newest that this build reads. */
@@ -36,7 +39,8 @@ public final class Meta {
         putState(batch, StoreState.INITIAL);
     }
 
-    private static int format(int level) {
+    /** The format of a store at a level. */
+    public static int format(int level) {
         return level + 1;
     }
 

@@ -6,11 +6,13 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a record's row: a format version, the kind, the flags and the fields. A flag says that a field follows which not every
- * record has; a build refuses flags that it does not know. Stateless.
+ * record has; a build refuses flags that it does not know. The value comes last, behind its length. A row whose value is stored apart
+ * (see {@link LongValues}) ends with that length; a <i>whole</i> row has its value. Stateless.
  */
 public final class RecordCodec {
     static final int VERSION = 1;
@@ -25,7 +27,9 @@ public final class RecordCodec {
     private static final int HAS_EXPIRY = 4;
     private static final int HAS_LEASE = 8;
     private static final int HAS_HOLDER = 16;
-    private static final int FLAGS = HAS_ORDINAL | HAS_TIME | HAS_EXPIRY | HAS_LEASE | HAS_HOLDER;
+    private static final int VALUE_APART = 32;
+    private static final int FLAGS = HAS_ORDINAL | HAS_TIME | HAS_EXPIRY | HAS_LEASE | HAS_HOLDER | VALUE_APART;
+    private static final byte[] NONE = {};
     private static final int FLAGS_AT = 2;
     private static final int FIXED_BYTES = 3 + 7 * Long.BYTES + 3 * Integer.BYTES;
 
@@ -71,15 +75,30 @@ public final class RecordCodec {
         out.text(record.contentType()).bytes(record.value());
     }
 
-    /** @throws StoreException when the bytes are of a newer format or malformed */
+    /**
+     * Decodes a whole row.
+     *
+     * @throws StoreException when the bytes are of a newer format or malformed
+     */
     public static KeyRecord decode(byte[] row) {
         return decode(ByteBuffer.wrap(row));
     }
 
     /** As {@link #decode(byte[])}, of the bytes that a buffer has left. */
     public static KeyRecord decode(ByteBuffer row) {
+        return decode(row, null);
+    }
+
+    /** Decodes any row, as a record with an empty value. */
+    public static KeyRecord decodeWithoutValue(byte[] row) {
+        return decode(ByteBuffer.wrap(row), NONE);
+    }
+
+    /** @param value what the record gets in place of the row's; null for the value of a whole row */
+    static KeyRecord decode(ByteBuffer row, byte @Nullable [] value) {
         ByteReader in = new ByteReader(row, WHAT);
         int flags = flags(in);
+        in.check(value != null || (flags & VALUE_APART) == 0, "a row without its value");
         Version version = version(in, flags);
         long modifiedMillis = (flags & HAS_TIME) == 0 ? 0 : in.counter();
         KeyRecord record = new KeyRecord(
@@ -92,12 +111,15 @@ public final class RecordCodec {
                 (flags & HAS_LEASE) == 0 ? 0 : in.counter(),
                 (flags & HAS_HOLDER) == 0 ? null : new Holder(in.key(), in.text()),
                 in.text(),
-                in.bytes());
+                value == null ? in.bytes() : value);
+        if (value != null) {
+            skipValue(in, flags);
+        }
         in.end();
         return record;
     }
 
-    /** As {@link #decode(byte[])}, but only what a range needs, and the value stays in the row. */
+    /** As {@link #decode(byte[])}, but only what a range needs, and the value stays in the row. One that is stored apart is empty. */
     public static RecordFields fields(byte[] row) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(row), WHAT);
         int flags = flags(in);
@@ -114,7 +136,7 @@ public final class RecordCodec {
             in.skipBytes();
         }
         int contentTypeLength = in.skipBytes();
-        int valueStart = row.length - in.skipBytes();
+        int valueStart = row.length - skipValue(in, flags);
         in.end();
         return new RecordFields(
                 version.modRevision(),
@@ -124,6 +146,45 @@ public final class RecordCodec {
                 contentTypeLength,
                 row,
                 valueStart);
+    }
+
+    /** Returns how many bytes of the value are in the row. */
+    private static int skipValue(ByteReader in, int flags) {
+        if ((flags & VALUE_APART) == 0) {
+            return in.skipBytes();
+        }
+        in.positive();
+        return 0;
+    }
+
+    /** Whether a row's value is stored apart from it. */
+    public static boolean isValueApart(byte[] row) {
+        return (row[FLAGS_AT] & VALUE_APART) != 0;
+    }
+
+    /** The length of a row's value if that is stored apart, otherwise 0. */
+    public static int bytesApart(byte[] row) {
+        return isValueApart(row) ? ByteBuffer.wrap(row).getInt(row.length - Integer.BYTES) : 0;
+    }
+
+    /** The length of a row with its value, wherever that is stored; 0 for none. Limits count this. */
+    public static int wholeBytes(byte @Nullable [] row) {
+        return row == null ? 0 : row.length + bytesApart(row);
+    }
+
+    /** Cuts a whole row where its value begins. */
+    static byte[] withValueApart(byte[] whole, int valueStart) {
+        byte[] row = Arrays.copyOf(whole, valueStart);
+        row[FLAGS_AT] |= (byte) VALUE_APART;
+        return row;
+    }
+
+    /** The reverse of {@link #withValueApart}. */
+    static byte[] whole(byte[] row, byte[] value) {
+        byte[] whole = Arrays.copyOf(row, row.length + value.length);
+        System.arraycopy(value, 0, whole, row.length, value.length);
+        whole[FLAGS_AT] &= (byte) ~VALUE_APART;
+        return whole;
     }
 
     /** Whether a row, or none, is of a record that can end by itself. */

@@ -43,6 +43,10 @@ public record RecordFields(
 
     /** The same with an empty value, so that the row takes no memory any more. */
     public RecordFields withoutValue() {
-        return new RecordFields(modRevision, createRevision, version, lease, contentTypeLength, NONE, 0);
+        return withValue(NONE);
+    }
+
+    RecordFields withValue(byte[] value) {
+        return new RecordFields(modRevision, createRevision, version, lease, contentTypeLength, value, 0);
     }
 }

@@ -7,7 +7,7 @@ import io.trivet.statemachine.Store;
  *
  * @param memoryTableBytes bytes of changes in memory, those that are being flushed included
  * @param blockCacheBytes bytes of table blocks, indexes and filters in the cache
- * @param tableBytes bytes of the table files that make up the present state
+ * @param tableBytes bytes of the table files and blob files that make up the present state
  * @param compactionBytes bytes that RocksDB estimates it has to rewrite
  * @param runningFlushes flushes under way
  * @param runningCompactions compactions under way

@@ -252,10 +252,10 @@ class BackupFileTest {
                         + " newer one",
                 requireRefused("newer backup"));
         List<String> newer = new ArrayList<>(HEADER);
-        newer.set(1, "store-format 9");
+        newer.set(1, "store-format 10");
         forge(newer, List.of(), "");
         assertEquals(
-                file + " has store-format version 9, this build reads up to 8: upgrade this node",
+                file + " has store-format version 10, this build reads up to 9: upgrade this node",
                 requireRefused("newer store"));
     }
 

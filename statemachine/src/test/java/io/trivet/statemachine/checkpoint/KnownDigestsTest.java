@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.statemachine.Rows;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.TestLog;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
 import java.io.IOException;
@@ -16,8 +19,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KnownDigestsTest {
     /** A time that survives being read and set again: Java sets microseconds, and the kernel counts nanoseconds. */
@@ -84,6 +90,29 @@ class KnownDigestsTest {
                 Path checkpoint = checkpoint(store, "checkpoint" + seed);
                 write(checkpoint);
                 CheckpointManifest.verify(checkpoint);
+            }
+        }
+    }
+
+    /** The damage shows that the file was not read. */
+    @ParameterizedTest
+    @ValueSource(ints = {Level.FIFTH_RELEASE, Level.NEWEST})
+    void when_aManifestIsLearnt_then_itsFilesAreNotReadAgain_unlessAnOlderReleaseMayHaveWrittenIt(int level)
+            throws IOException {
+        try (Store store = Store.open(folder.resolve("store"), "test", Rows.SMALL)) {
+            store.apply(
+                    List.of(TestLog.entry(1, new Command.RaiseLevel(level)), TestLog.entry(2, TestLog.put("k", "v"))));
+            Path first = checkpoint(store, "first");
+            Files.setLastModifiedTime(largestTable(first), LONG_AGO);
+            digests.learn(first, CheckpointManifest.write(first, "test", Instant.EPOCH));
+            Path second = checkpoint(store, "second");
+            List<Path> table = List.of(largestTable(second));
+            List<String> sound = new KnownDigests().sha256(table);
+            damage(table.get(0));
+            if (level == Level.NEWEST) {
+                assertEquals(sound, digests.sha256(table));
+            } else {
+                assertThrows(DamagedException.class, () -> digests.sha256(table));
             }
         }
     }

@@ -11,6 +11,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.server.ExitCode;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.ExtractedBackup;
+import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.records.KeyValueJson;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
@@ -119,7 +120,7 @@ public final class ExportCommand extends RecordCommand {
 
     private ExitCode fromBackup(Path file) throws IOException, BackupException {
         Path folder = temporary == null ? Disk.parent(file) : temporary;
-        try (ExtractedBackup opened = ExtractedBackup.open(file, folder, bytes -> {})) {
+        try (ExtractedBackup opened = ExtractedBackup.open(file, folder, Progress.NONE)) {
             Store store = opened.store();
             long clusterMillis = store.time().millis();
             ListRequest request = new ListRequest(

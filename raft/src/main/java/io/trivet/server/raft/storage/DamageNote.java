@@ -4,7 +4,7 @@ import io.trivet.server.folder.DataFolder;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Disk;
-import io.trivet.statemachine.storage.TableFiles;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -86,9 +86,9 @@ public final class DamageNote {
             for (Path within : Disk.list(path)) {
                 verify(within);
             }
-        } else if (TableFiles.isOne(path)) {
+        } else if (ImmutableFiles.isOne(path)) {
             try {
-                TableFiles.verify(path);
+                ImmutableFiles.verify(path);
             } catch (StoreException e) {
                 if (Disk.exists(path)) { // otherwise the store has compacted it meanwhile
                     throw e;

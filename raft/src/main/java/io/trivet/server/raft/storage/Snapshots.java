@@ -91,6 +91,11 @@ public final class Snapshots {
         return lastRevision;
     }
 
+    /** Those of the store's files, for other checkpoints too. */
+    public KnownDigests digests() {
+        return digests;
+    }
+
     public Offers offers() {
         return offers;
     }
@@ -206,6 +211,7 @@ public final class Snapshots {
                 metrics.installed(scheduler.nanoTime() - begun);
                 LOG.info("loaded the snapshot at index {}, revision {}", index, store.revision());
             }
+            digests.learn(folder, manifest);
             lastRevision = manifest.revision();
             lastIndex = index;
             if (started) {
@@ -218,12 +224,12 @@ public final class Snapshots {
         }
     }
 
-    /** The manifest of a snapshot. The files are verified only if the snapshot is needed. */
+    /** The manifest of a snapshot. The files are verified only if it is needed, and not if they were just verified as they arrived. */
     private CheckpointManifest verified(SnapshotReader reader, Path folder) {
         try {
             SnapshotChecksum.verify(reader);
             CheckpointManifest manifest = CheckpointManifest.read(folder);
-            if (store.appliedIndex() < manifest.index()) {
+            if (store.appliedIndex() < manifest.index() && !started) {
                 CheckpointManifest.verify(folder);
             }
             return manifest;

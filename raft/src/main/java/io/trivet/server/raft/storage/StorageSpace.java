@@ -7,12 +7,15 @@ import io.trivet.server.folder.DownloadFolder;
 import io.trivet.server.folder.Inodes;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +53,9 @@ public final class StorageSpace implements AutoCloseable {
 
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(1);
 
+    /** Between two steps of the garbage collection, which so leaves the disk to others for most of the time. */
+    private static final Duration COLLECT_PAUSE = Duration.ofMillis(20);
+
     private final Limits limits;
     private final Store store;
     private final Path snapshots;
@@ -77,10 +83,15 @@ public final class StorageSpace implements AutoCloseable {
         this.reclaimer = scheduler.timer("trivet-reclaim");
     }
 
-    /** Looks at the disk and the store from now on, and has the store give back space when there is too little. */
-    public void start() {
+    /**
+     * Looks at the disk and the store from now on, and has the store give back space: the more, the less there is.
+     *
+     * @param damaged receives what is found to be damaged on the way
+     */
+    public void start(Consumer<DamagedException> damaged) {
         timer.repeat(INTERVAL, this::look);
         reclaimer.every(RECLAIM_INTERVAL, this::reclaim);
+        reclaimer.repeat(RECLAIM_INTERVAL, () -> collectGarbage(damaged) ? COLLECT_PAUSE : RECLAIM_INTERVAL);
     }
 
     /** The thread on which space is freed. That may take long. */
@@ -100,7 +111,7 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Whether compaction would free space. */
     public boolean compactionFreesSpace() {
-        return store.pastBytes() > Math.min(SHORT_PAST, limits.maxStoreBytes() / MARGIN);
+        return store.isPastLongerThan(Math.min(SHORT_PAST, limits.maxStoreBytes() / MARGIN));
     }
 
     /** How much of the disk this node may still use. */
@@ -197,10 +208,25 @@ public final class StorageSpace implements AutoCloseable {
             store.flush();
             flushed = changes;
         }
-        // The next step would need space that the last one gives back only with the next snapshot.
-        if (!shortage.isEmpty() && canMakeFiles() && supersededBytes() <= reserve / MARGIN) {
+        if (!shortage.isEmpty() && mayRewrite()) {
             store.reclaim();
         }
+    }
+
+    /** Has the store give back some space of deleted long values. Returns whether there may be more. On the same thread. */
+    private boolean collectGarbage(Consumer<DamagedException> damaged) {
+        Urgency urgency = !shortage.isEmpty() ? Urgency.HIGHEST : tight ? Urgency.HIGH : Urgency.NORMAL;
+        try {
+            return (urgency == Urgency.NORMAL || mayRewrite()) && store.collectGarbage(urgency);
+        } catch (DamagedException e) {
+            damaged.accept(e);
+            return false;
+        }
+    }
+
+    /** With little space, the next step would need what the last one gives back only with the next snapshot. */
+    private boolean mayRewrite() {
+        return canMakeFiles() && supersededBytes() <= reserve / MARGIN;
     }
 
     /**

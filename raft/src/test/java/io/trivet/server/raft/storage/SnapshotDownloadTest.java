@@ -32,8 +32,8 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
-import io.trivet.statemachine.storage.TableFiles;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -148,7 +148,7 @@ class SnapshotDownloadTest {
         try (Leader leader = new Leader("n1")) {
             leader.write(2);
             for (Path file : Disk.list(checkpoint(copy(leader.save()).getReader()))) {
-                if (TableFiles.isOne(file)) {
+                if (ImmutableFiles.isOne(file)) {
                     Files.write(file, new byte[(int) Files.size(file)]);
                 }
             }

@@ -25,7 +25,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +39,7 @@ class DamagedFileIT {
     private static final int NO_NODE = 9;
     private static final String KEY = "large";
 
-    /** Does not compress, and takes most of its table file. */
+    /** Does not compress, and takes most of its blob file. */
     private static final String VALUE = new Random(1)
             .ints(200_000, '!', '~')
             .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
@@ -94,10 +93,10 @@ class DamagedFileIT {
                             list(folder).get(0).toString())
                     .checked();
             put(sound, "later", "a node whose compaction has found the damage exits at this write");
-            assertExits(damaged, STORAGE_FAILED, ".sst");
+            assertExits(damaged, STORAGE_FAILED, ".blob");
 
             damaged.start(); // as a service manager does
-            assertExits(damaged, STORAGE_FAILED, ".sst");
+            assertExits(damaged, STORAGE_FAILED, ".blob");
         }
     }
 
@@ -107,8 +106,9 @@ class DamagedFileIT {
         }
     }
 
+    /** Its snapshot has the digest from before the damage. */
     @Test
-    void when_aRestartedLeaderTakesASnapshotOfDamage_then_itExits() {
+    void when_aRestartedLeaderTakesASnapshotOfDamage_then_itExitsAndSendsItToNobody() {
         ClusterSpec spec = ClusterSpec.of("damaged-restarted", 3).with("raft.snapshot_log_entries", "20");
         try (LocalCluster cluster = Clusters.start(spec)) {
             NodeProcess damaged = cluster.nodes().get(0);
@@ -122,9 +122,12 @@ class DamagedFileIT {
             Clusters.revive(cluster);
             lead(damaged);
 
-            IntStream.range(0, 20).forEach(i -> entry.run());
-
-            assertExits(damaged, STORAGE_FAILED, ".sst");
+            SnapshotFiles.awaitMore(List.of(damaged), 1, entry);
+            NodeProcess replaced = cluster.nodes().get(2);
+            replaced.kill9();
+            replace(replaced, other);
+            assertExits(damaged, STORAGE_FAILED, ".blob");
+            assertEquals(VALUE, get(replaced, KEY));
             put(other, KEY, "new");
         }
     }

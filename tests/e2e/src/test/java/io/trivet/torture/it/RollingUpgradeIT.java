@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Nodes of an earlier release that are replaced by today's, one at a time, while clients read and write. */
 @Order(1) // takes long: begun last, it would run alone in the end
 class RollingUpgradeIT {
-    private static final int TODAYS_LEVEL = 7;
+    private static final int TODAYS_LEVEL = 8;
     private static final int BETWEEN_STEPS = 150;
 
     /** Far longer than an election takes, also on a machine that stands still for some seconds. */

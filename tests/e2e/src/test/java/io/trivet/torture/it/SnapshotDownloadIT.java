@@ -54,6 +54,8 @@ class SnapshotDownloadIT {
             awaitNoSpace(follower);
             assertTrue(follower.dataDir().toFile().getUsableSpace() > (MIN_FREE_MIB - 2) << 20, "nothing has arrived");
             assertEquals(1, warnings(follower), follower::logTail);
+            String readiness = ((Reply.Answered) follower.client().call("GET", "/readyz")).text();
+            assertTrue(readiness.startsWith("not ready: loading its data, 0 of 2"), readiness);
 
             follower.kill9();
             Path download = Files.createDirectories(SnapshotFiles.received(follower));
@@ -173,12 +175,12 @@ class SnapshotDownloadIT {
         Verdict.assertNone("it has the data", DATA.differences(node, 0, Restarts.revision(cluster), IN_FLIGHT));
     }
 
-    /** The size of each table file of the newest snapshot, by its inode. */
+    /** The size of each table file and blob file of the newest snapshot, by its inode. */
     private static Map<Object, Long> tableFiles(NodeProcess node) throws IOException {
         Map<Object, Long> sizes = new HashMap<>();
         try (Stream<Path> files = Files.list(SnapshotFiles.newestStore(node))) {
-            for (Path file :
-                    files.filter(path -> path.toString().endsWith(".sst")).toList()) {
+            for (Path file : files.filter(path -> path.toString().matches(".*\\.(sst|blob)"))
+                    .toList()) {
                 sizes.put(Files.getAttribute(file, "unix:ino"), Files.size(file));
             }
         }

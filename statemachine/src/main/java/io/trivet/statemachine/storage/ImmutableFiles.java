@@ -12,24 +12,41 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
-/** RocksDB's table files, of which it changes none once it is written. Stateless. */
-public final class TableFiles {
-    private static final String SUFFIX = ".sst";
+/** RocksDB's table files and blob files, of which it changes none once it is written. Stateless. */
+public final class ImmutableFiles {
+    private static final String TABLE_SUFFIX = ".sst";
 
-    private TableFiles() {}
+    private ImmutableFiles() {}
 
     public static boolean isOne(Path file) {
-        return file.toString().endsWith(SUFFIX);
+        return file.toString().endsWith(TABLE_SUFFIX) || file.toString().endsWith(BlobFile.SUFFIX);
     }
 
     /**
-     * Reads a table file, and compares the checksum that RocksDB wrote with each block. A digest that was computed later would cover
+     * Reads a file, and compares the checksum that RocksDB wrote with each block or value. A digest that was computed later would cover
      * any damage before it.
      *
      * @throws DamagedException when one differs
      * @throws StoreException when the file cannot be read
      */
     public static void verify(Path file) {
+        verify(file, file.getFileName().toString());
+    }
+
+    /** The same for a file that does not have its own name yet. */
+    public static void verify(Path file, String name) {
+        if (!name.endsWith(BlobFile.SUFFIX)) {
+            verifyTable(file);
+            return;
+        }
+        try {
+            BlobFile.read(file, key -> {});
+        } catch (IOException e) {
+            throw new StoreException("cannot read " + file + ": " + Disk.reason(e), e);
+        }
+    }
+
+    private static void verifyTable(Path file) {
         try (Options options = new Options();
                 SstFileReader reader = new SstFileReader(options)) {
             reader.open(file.toString());
@@ -43,7 +60,7 @@ public final class TableFiles {
     }
 
     /**
-     * Makes a folder with the files of a database that is not open: second names of the table files, where the file system
+     * Makes a folder with the files of a database that is not open: second names of the immutable files, where the file system
      * allows, and copies of the others.
      */
     public static void copyDatabase(Path from, Path to) throws IOException {

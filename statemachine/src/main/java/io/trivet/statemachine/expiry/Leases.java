@@ -1,13 +1,18 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.expiry;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.storage.ClusterTime;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
+import io.trivet.statemachine.storage.RecordCodec;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -162,7 +167,7 @@ public final class Leases {
     /** Follows a change of a key's record. */
     public void replaced(Batch batch, byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
         if (before != null && RecordCodec.expires(before)) {
-            KeyRecord record = RecordCodec.decode(before);
+            KeyRecord record = RecordCodec.decodeWithoutValue(before);
             if (record.expiry() != null) {
                 batch.delete(Family.META, ExpiryRows.dueKey(record.expiry(), key));
             } else {
@@ -171,7 +176,7 @@ public final class Leases {
             }
         }
         if (after != null && RecordCodec.expires(after)) {
-            KeyRecord record = RecordCodec.decode(after);
+            KeyRecord record = RecordCodec.decodeWithoutValue(after);
             if (record.expiry() != null) {
                 batch.put(Family.META, ExpiryRows.dueKey(record.expiry(), key), ExpiryRows.ttl(record.expiry()));
             } else {
@@ -189,7 +194,7 @@ public final class Leases {
     }
 
     static long bytes(byte[] key, byte[] row) {
-        return (long) key.length + row.length;
+        return (long) key.length + RecordCodec.wholeBytes(row);
     }
 
     /** Puts the leases that have changed into a batch. */
@@ -221,7 +226,7 @@ public final class Leases {
         private void count(byte[] key, byte @Nullable [] row, int sign) {
             long id = row == null || !RecordCodec.expires(row)
                     ? 0
-                    : RecordCodec.decode(row).lease();
+                    : RecordCodec.decodeWithoutValue(row).lease();
             Lease lease = id == 0 ? null : after.containsKey(id) ? after.get(id) : lease(id);
             if (row != null && lease != null) {
                 after.put(id, lease.with(sign, sign * bytes(key, row)));

@@ -1,4 +1,4 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.expiry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.expiry;
 
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
@@ -6,9 +6,13 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.storage.ClusterTime;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.RowSource;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,9 +1,14 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.expiry;
 
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.storage.ClusterTime;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.RowSource;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,6 +69,20 @@ public final class ExpiryRows {
     /** What the rows begin with that name the keys of leases. */
     static byte[] allKeys() {
         return new byte[] {KEY_OF_LEASE};
+    }
+
+    /** Behind all rows from {@link #allDue} on that are about what ends. */
+    static byte[] end() {
+        return new byte[] {KEY_OF_LEASE + 1};
+    }
+
+    /** The key of the record that one of these rows is about; null if it is about a lease. */
+    static byte @Nullable [] recordKey(byte[] rowKey) {
+        if (rowKey[0] == KEY_OF_LEASE) {
+            return Arrays.copyOfRange(rowKey, 1 + Long.BYTES, rowKey.length);
+        }
+        boolean isRecord = rowKey[0] == DUE && rowKey[SUBJECT_AT - 1] == RECORD;
+        return isRecord ? Arrays.copyOfRange(rowKey, SUBJECT_AT, rowKey.length) : null;
     }
 
     static byte[] lease(long id) {

@@ -1,8 +1,9 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.outcome;
 
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;

@@ -1,9 +1,12 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.expiry;
 
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.RecordCodec;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +32,8 @@ public final class ExpiryAudit {
         if (!RecordCodec.expires(row)) {
             return true;
         }
-        KeyRecord record = RecordCodec.decode(row);
+        require(!LockIndex.isComplete(view) || LockIndex.has(view, key, row), "the index of locks lacks one");
+        KeyRecord record = RecordCodec.decodeWithoutValue(row);
         ExpiryTime expiry = record.expiry();
         if (expiry != null) {
             due++;
@@ -62,6 +66,7 @@ public final class ExpiryAudit {
         require(sizes.isEmpty(), "a record has a lease that has ended");
         require(count(ExpiryRows.allDue()) == due, "it ends what it does not have");
         require(count(ExpiryRows.allKeys()) == leased, "a lease has a record that is not there");
+        require(LockIndex.hasOnlyLocks(view), "the index of locks has a key that is none");
         LockWaiters.audit(view);
     }
 

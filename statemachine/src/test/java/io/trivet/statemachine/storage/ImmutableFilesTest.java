@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-class TableFilesTest {
+class ImmutableFilesTest {
     private static final int OPEN_FILES = 20;
     private static final int TABLES = 60;
 

@@ -1,12 +1,15 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.outcome;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.Rows;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.StoreOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

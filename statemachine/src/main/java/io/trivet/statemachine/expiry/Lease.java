@@ -1,10 +1,11 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.expiry;
 
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.ClusterTime;
 import java.nio.ByteBuffer;
 
 /**

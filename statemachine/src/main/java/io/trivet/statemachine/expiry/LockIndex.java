@@ -1,0 +1,152 @@
+package io.trivet.statemachine.expiry;
+
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.expiry.ExpiryRows.KeyVisitor;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.RowSource;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of {@code meta} that name the locks: the keys of our own, and the keys in the queues of etcd's locks and elections. They are
+ * written from {@link Level#SIXTH_RELEASE} on. Older locks are added in steps, each of which looks at some of the records that expire; until
+ * the last step the index is incomplete. Stateless.
+ */
+public final class LockIndex {
+    private static final byte LOCK = 11;
+    private static final byte QUEUE_KEY = 12;
+
+    /** Has the row of {@link ExpiryRows} at which the next step begins; is empty after the last step, and absent before the first. */
+    private static final byte[] PROGRESS = {'l', 'o', 'c', 'k', 's'};
+
+    private static final byte[] NONE = {};
+
+    /** Writes wait for each step. */
+    private static final int MAX_STEP_ROWS = 2_000;
+
+    private static final long MAX_STEP_BYTES = 8 << 20;
+
+    private LockIndex() {}
+
+    /** Follows a change of a key's record. */
+    public static void replaced(Batch batch, byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
+        if (isLock(before) && !isLock(after)) {
+            batch.delete(Family.META, rowKey(LOCK, key));
+        }
+        if (queueLease(key, before) != 0 && queueLease(key, after) == 0) {
+            batch.delete(Family.META, rowKey(QUEUE_KEY, key));
+        }
+        add(batch, key, after); // also if it was a lock before, which the index may lack
+    }
+
+    private static void add(Batch batch, byte[] key, byte @Nullable [] row) {
+        if (isLock(row)) {
+            batch.put(Family.META, rowKey(LOCK, key), NONE);
+        }
+        long lease = queueLease(key, row);
+        if (lease != 0) {
+            batch.put(Family.META, rowKey(QUEUE_KEY, key), number(lease));
+        }
+    }
+
+    private static boolean isLock(byte @Nullable [] row) {
+        return row != null && RecordCodec.isLock(row);
+    }
+
+    /** The lease of a record that stands in a queue, otherwise 0. */
+    private static long queueLease(byte[] key, byte @Nullable [] row) {
+        long lease = row != null && RecordCodec.expires(row)
+                ? RecordCodec.fields(row).lease()
+                : 0;
+        return lease != 0 && queueNameLength(key, lease) >= 0 ? lease : 0;
+    }
+
+    /** A key of a queue is its name, a slash, and the key's own lease in hex. Negative for any other key. */
+    public static int queueNameLength(byte[] key, long lease) {
+        byte[] end = ("/" + Long.toHexString(lease)).getBytes(StandardCharsets.US_ASCII);
+        int slash = key.length - end.length;
+        return slash >= 0 && Arrays.equals(key, slash, key.length, end, 0, end.length) ? slash : -1;
+    }
+
+    /** Has a batch add the next older locks, if any may be missing. Everything decided must be in the database. */
+    public static void addOlder(Database database, Batch batch) {
+        byte[] from = database.get(Family.META, PROGRESS);
+        if (from != null && from.length == 0) {
+            return;
+        }
+        try (Cursor rows = database.rows(Family.META, from == null ? ExpiryRows.allDue() : from, ExpiryRows.end())) {
+            long bytes = 0;
+            for (int seen = 0; rows.hasRow() && seen < MAX_STEP_ROWS && bytes < MAX_STEP_BYTES; seen++, rows.next()) {
+                byte[] key = ExpiryRows.recordKey(rows.key());
+                byte[] row = key == null ? null : database.get(Family.LATEST, key);
+                if (key != null && row != null) {
+                    add(batch, key, row);
+                    bytes += key.length + row.length;
+                }
+            }
+            batch.put(Family.META, PROGRESS, rows.hasRow() ? rows.key() : NONE);
+        }
+    }
+
+    /** Whether it has all locks. */
+    public static boolean isComplete(RowSource rows) {
+        return Arrays.equals(rows.get(Family.META, PROGRESS), NONE);
+    }
+
+    /** Passes the keys of our locks in a range to a visitor, in their order; returns false when that has stopped it. */
+    public static boolean visitLocks(View view, KeyRange keys, Predicate<byte[]> visitor) {
+        return visit(view, LOCK, keys, (key, none) -> visitor.test(key));
+    }
+
+    /** The same for the keys of queues. */
+    public static boolean visitQueueKeys(View view, KeyRange keys, KeyVisitor visitor) {
+        return visit(
+                view,
+                QUEUE_KEY,
+                keys,
+                (key, lease) -> visitor.visit(key, ByteBuffer.wrap(lease).getLong()));
+    }
+
+    private static boolean visit(View view, byte kind, KeyRange keys, BiPredicate<byte[], byte[]> visitor) {
+        byte[] end = keys.end();
+        byte[] before = end == null ? new byte[] {(byte) (kind + 1)} : rowKey(kind, end);
+        try (Cursor rows = view.rows(Family.META, rowKey(kind, keys.start()), before)) {
+            for (; rows.hasRow(); rows.next()) {
+                if (!visitor.test(Arrays.copyOfRange(rows.key(), 1, rows.key().length), rows.value())) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Whether it has the rows that a record needs. */
+    static boolean has(View view, byte[] key, byte[] row) {
+        return (!isLock(row) || view.get(Family.META, rowKey(LOCK, key)) != null)
+                && (queueLease(key, row) == 0 || view.get(Family.META, rowKey(QUEUE_KEY, key)) != null);
+    }
+
+    /** Whether each of its rows has its record. */
+    static boolean hasOnlyLocks(View view) {
+        return visitLocks(view, KeyRange.ALL, key -> isLock(view.get(Family.LATEST, key)))
+                && visitQueueKeys(
+                        view, KeyRange.ALL, (key, lease) -> queueLease(key, view.get(Family.LATEST, key)) == lease);
+    }
+
+    private static byte[] rowKey(byte kind, byte[] key) {
+        return ByteBuffer.allocate(1 + key.length).put(kind).put(key).array();
+    }
+
+    private static byte[] number(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+}

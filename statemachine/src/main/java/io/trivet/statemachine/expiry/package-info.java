@@ -1,0 +1,5 @@
+/** The rows about what ends by itself: deadlines, leases, and the index and the queues of locks. */
+@NullMarked
+package io.trivet.statemachine.expiry;
+
+import org.jspecify.annotations.NullMarked;

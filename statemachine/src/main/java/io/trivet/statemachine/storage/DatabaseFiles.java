@@ -1,0 +1,209 @@
+package io.trivet.statemachine.storage;
+
+import io.trivet.statemachine.storage.Database.Family;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
+
+/** What the files of a {@link Database} take, and the compactions that make them take less. Any thread, as the database. */
+public final class DatabaseFiles {
+    /** More than all table files will ever take. RocksDB would refuse writes beyond its limit, which is for compactions alone. */
+    private static final long UNREACHABLE_BYTES = 1L << 50;
+
+    /** A line of the property {@code rocksdb.sstables}: the Java API tells the garbage of single blob files nowhere else. */
+    private static final Pattern BLOB_FILE = Pattern.compile(
+            "^blob_file_number: (\\d+) .*total_blob_bytes: (\\d+) .*garbage_blob_bytes: (\\d+)$", Pattern.MULTILINE);
+
+    private final Database database;
+    private final RocksDB rocks;
+    private final SstFileManager fileManager;
+    private final CompactRangeOptions reclaiming;
+    private volatile long maxCompactionBytes = Long.MAX_VALUE;
+
+    /**
+     * A blob file. Sizes are those on disk, after compression.
+     *
+     * @param garbageBytes of the values in it that compactions have found to be deleted or rewritten
+     */
+    record Blobs(long number, long bytes, long garbageBytes) {
+        long liveBytes() {
+            return bytes - garbageBytes;
+        }
+
+        double garbageShare() {
+            return (double) garbageBytes / bytes;
+        }
+    }
+
+    DatabaseFiles(Database database, RocksDB rocks, SstFileManager fileManager, NativeObjects natives) {
+        this.database = database;
+        this.rocks = rocks;
+        this.fileManager = fileManager;
+        this.reclaiming = natives.keep(
+                new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
+        fileManager.setCompactionBufferSize(UNREACHABLE_BYTES);
+    }
+
+    public StoreFigures figures() {
+        return new StoreFigures(
+                sum("rocksdb.size-all-mem-tables"),
+                property("rocksdb.block-cache-usage"),
+                sum("rocksdb.live-sst-files-size") + blobBytes(),
+                sum("rocksdb.estimate-pending-compaction-bytes"),
+                property("rocksdb.num-running-flushes"),
+                property("rocksdb.num-running-compactions"),
+                property("rocksdb.is-write-stopped") != 0);
+    }
+
+    /** How many bytes the rows of a family take, in table files and in memory. */
+    public long bytes(Family family) {
+        return tableBytes(family) + property(family, "rocksdb.cur-size-all-mem-tables");
+    }
+
+    long tableBytes(Family family) {
+        return property(family, "rocksdb.live-sst-files-size");
+    }
+
+    long blobBytes() {
+        return property(Family.VALUES, "rocksdb.live-blob-file-size");
+    }
+
+    /** A number that changes whenever a flush or a compaction changes the files of the long values. */
+    long valuesVersion() {
+        return property(Family.VALUES, "rocksdb.current-super-version-number");
+    }
+
+    List<Blobs> blobFiles() {
+        database.checkOpen();
+        try {
+            return BLOB_FILE
+                    .matcher(rocks.getProperty(database.family(Family.VALUES), "rocksdb.sstables"))
+                    .results()
+                    .map(line -> new Blobs(
+                            Long.parseLong(line.group(1)),
+                            Long.parseLong(line.group(2)),
+                            Long.parseLong(line.group(3))))
+                    .toList();
+        } catch (RocksDBException e) {
+            throw Database.failed("ask RocksDB for its blob files", e);
+        }
+    }
+
+    /** The number of the last write. */
+    long sequence() {
+        database.checkOpen();
+        return rocks.getLatestSequenceNumber();
+    }
+
+    /** Whether a view is open that does not have a write. No compaction removes what that has deleted. */
+    boolean hasViewBefore(long sequence) {
+        long oldest = property("rocksdb.oldest-snapshot-sequence");
+        return oldest != 0 && oldest < sequence;
+    }
+
+    boolean isFlushing() {
+        return sum("rocksdb.num-immutable-mem-table") > 0;
+    }
+
+    /** How many more bytes may be written before files are deleted, beside what is in memory. Negative if that does not fit. */
+    long spareBytes() {
+        return maxCompactionBytes - sum("rocksdb.size-all-mem-tables");
+    }
+
+    /** Over all families. */
+    private long sum(String property) {
+        database.checkOpen();
+        try {
+            return rocks.getAggregatedLongProperty(property);
+        } catch (RocksDBException e) {
+            throw Database.failed("ask RocksDB for " + property, e);
+        }
+    }
+
+    /** Of the whole database, which any family tells. */
+    private long property(String property) {
+        return property(Family.LATEST, property);
+    }
+
+    private long property(Family family, String property) {
+        database.checkOpen();
+        try {
+            return rocks.getLongProperty(database.family(family), property);
+        } catch (RocksDBException e) {
+            throw Database.failed("ask RocksDB for " + property, e);
+        }
+    }
+
+    /** Gives back the disk space of a family's deleted rows. */
+    public void compact(Family family) {
+        database.checkOpen();
+        try {
+            rocks.compactRange(database.family(family));
+        } catch (RocksDBException e) {
+            throw Database.failed("compact " + database.folder(), e);
+        }
+    }
+
+    /** Has no compaction begin of files that take more than so many bytes, as it may write as much. */
+    public void limitCompactions(long bytes) {
+        database.checkOpen();
+        maxCompactionBytes = bytes;
+        fileManager.setMaxAllowedSpaceUsage(fileManager.getTotalSize() + UNREACHABLE_BYTES + Math.max(0, bytes));
+    }
+
+    /**
+     * Gives back the disk space of deleted rows, some at a time: in each family of those that the table file with most
+     * deletions is about. May take long, until {@link #stopReclaiming}.
+     */
+    public void reclaim() {
+        database.checkOpen();
+        List<LiveFileMetaData> files = rocks.getLiveFilesMetaData();
+        for (Family family : Family.values()) {
+            files.stream()
+                    .filter(file -> Arrays.equals(file.columnFamilyName(), family.rocksName()))
+                    .filter(file -> file.numDeletions() > 0)
+                    .max(Comparator.<LiveFileMetaData>comparingInt(file -> file.level() == 0 ? 1 : 0)
+                            .thenComparingLong(LiveFileMetaData::numDeletions))
+                    .ifPresent(file -> reclaim(family, file));
+        }
+    }
+
+    /** A new file goes with its neighbours whatever the range; below, only what is in the range is written anew. */
+    private void reclaim(Family family, LiveFileMetaData file) {
+        tryCompact(family, file.smallestKey(), file.level() == 0 ? file.smallestKey() : file.largestKey());
+    }
+
+    /**
+     * Flushes, and compacts the references to the long values. Then RocksDB knows the garbage of each blob file, and deletes those that
+     * have nothing else. Returns whether it has done that.
+     */
+    boolean compactValues() {
+        database.checkOpen();
+        return tryCompact(Family.VALUES, null, null);
+    }
+
+    private boolean tryCompact(Family family, byte @Nullable [] first, byte @Nullable [] last) {
+        try {
+            rocks.compactRange(database.family(family), first, last, reclaiming);
+            return true;
+        } catch (RocksDBException e) {
+            return false; // There is no space for it yet, or it was stopped. A disk that fails shows where data is
+            // written.
+        }
+    }
+
+    /** Ends {@link #reclaim} and {@link #compactValues} soon, for good. */
+    public void stopReclaiming() {
+        if (!database.isClosed()) {
+            reclaiming.setCanceled(true);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.trivet.statemachine.storage;
+
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.DatabaseFiles.Blobs;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives back the disk space of deleted {@link LongValues}. RocksDB stores them in blob files, and deletes a file once all its values are
+ * deleted or written again. So this class goes in steps:
+ *
+ * <ol>
+ *   <li>When enough was deleted, it has the references compacted. Only then does RocksDB know the garbage of each file.
+ *   <li>It chooses the file with the largest share of garbage, if that is large enough; or a small file, if there are many.
+ *   <li>It writes the live values of that file again, under the same keys. The next step 1 deletes the file.
+ * </ol>
+ *
+ * <p>No step changes the content of the store, so replicas need not agree on them, and a crash loses only work. RocksDB's own collector
+ * rewrites the oldest files whatever their garbage: it would write old values again and again, the more the larger the store is.
+ *
+ * <p>One thread at a time, beside the apply thread.
+ */
+public final class GarbageCollector {
+    /** The references are compacted once this part of the blob files may have become garbage, */
+    private static final int PART_UNCOUNTED = 16;
+
+    /** and so many times as much as that compaction writes. */
+    private static final int GARBAGE_A_REFERENCE = 4;
+
+    /** Each flush makes a file. One whose values are shorter than this part of the write buffer is small. */
+    private static final int SMALL_PART = 8;
+
+    private static final int MAX_SMALL_FILES = 32;
+
+    /** A step writes this part of the write buffer, so that writes never wait for a flush because of it. */
+    private static final int STEP_PART = 8;
+
+    /** The apply thread may wait while so much is written. */
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /** How much the space is needed. */
+    public enum Urgency {
+        /** Files take less than twice their values, and each deleted byte has 1.2 bytes written again at most. */
+        NORMAL(0.45),
+
+        /** There will be no space soon. */
+        HIGH(0.1),
+
+        /** There is no space. Less garbage than this would not end that. */
+        HIGHEST(0.02);
+
+        private final double garbageShare;
+
+        Urgency(double garbageShare) {
+            this.garbageShare = garbageShare;
+        }
+    }
+
+    private final Database database;
+    private final DatabaseFiles files;
+    private final long writeBufferBytes;
+
+    /** The files that were chosen, which stay until the next step 1. */
+    private final Set<Long> chosen = new HashSet<>();
+
+    /** The keys of the chosen files that are still to be written. */
+    private final Deque<byte[]> keys = new ArrayDeque<>();
+
+    /** How many bytes these values take in their files, and how many of them were written, which is before compression. */
+    private long liveBytes;
+
+    private long writtenBytes;
+
+    /** Below this size a file is small. It falls as values turn out to compress, or full files would be merged again and again. */
+    private long smallBytes;
+
+    /** Of the files that were chosen since step 1. */
+    private long chosenBytes;
+
+    /** {@link Database#deletedValueBytes} at step 1; negative before the first, as an earlier process may have deleted values. */
+    private long countedBytes = -1;
+
+    /** What step 2 saw when it last found nothing. */
+    private @Nullable Look inVain;
+
+    /** What step 1 has to count, while it waits for views that still see it. */
+    private @Nullable Due due;
+
+    private record Due(long deletedBytes, long sequence) {}
+
+    private record Look(long version, Urgency urgency) {}
+
+    public GarbageCollector(Database database, StoreOptions options) {
+        this.database = database;
+        this.files = database.files();
+        this.writeBufferBytes = options.writeBufferBytes();
+        this.smallBytes = writeBufferBytes / SMALL_PART;
+    }
+
+    /**
+     * Does the next step, which may take seconds. Returns whether there may be another one.
+     *
+     * @throws DamagedException when a blob file is damaged
+     */
+    public boolean step(Urgency urgency) {
+        if (files.blobBytes() == 0 || files.spareBytes() <= 0) {
+            return false;
+        } else if (!keys.isEmpty()) {
+            rewriteSome();
+            return true;
+        } else if (due != null) {
+            return count();
+        }
+        long deleted = database.deletedValueBytes() - countedBytes;
+        boolean hasCopies = chosenBytes > 0;
+        if (countedBytes < 0 || deleted + chosenBytes >= worthCounting() || (hasCopies && urgency != Urgency.NORMAL)) {
+            return count();
+        } else if (choose(urgency)) {
+            return true;
+        }
+        // If nothing is being deleted, no later count would remove the copies.
+        return (deleted == 0 ? hasCopies : urgency == Urgency.HIGHEST) && count();
+    }
+
+    private long worthCounting() {
+        long byFiles =
+                Math.max(files.blobBytes() / PART_UNCOUNTED, files.tableBytes(Family.VALUES) * GARBAGE_A_REFERENCE);
+        return Math.max(writeBufferBytes, byFiles);
+    }
+
+    private boolean count() {
+        Due now = due != null ? due : new Due(database.deletedValueBytes(), files.sequence());
+        due = now;
+        if (files.hasViewBefore(now.sequence()) || !files.compactValues()) {
+            return false;
+        }
+        due = null;
+        countedBytes = now.deletedBytes();
+        chosenBytes = 0;
+        return true;
+    }
+
+    /** Returns whether it has found a file. */
+    private boolean choose(Urgency urgency) {
+        Look look = new Look(files.valuesVersion(), urgency);
+        if (look.equals(inVain)) {
+            return false;
+        }
+        List<Blobs> all = files.blobFiles();
+        chosen.retainAll(all.stream().map(Blobs::number).collect(Collectors.toSet()));
+        List<Blobs> best = best(
+                all.stream().filter(file -> !chosen.contains(file.number())).toList(), urgency);
+        liveBytes = best.stream().mapToLong(Blobs::liveBytes).sum();
+        writtenBytes = 0;
+        if (best.isEmpty()) {
+            inVain = look;
+            return false;
+        } else if (liveBytes > files.spareBytes()) {
+            return false;
+        }
+        best.forEach(this::begin);
+        // Small files may be so small that their bytes alone would never have them deleted.
+        chosenBytes += best.size() > 1 ? worthCounting() : best.get(0).bytes();
+        return true;
+    }
+
+    private List<Blobs> best(List<Blobs> candidates, Urgency urgency) {
+        List<Blobs> small = candidates.stream()
+                .filter(file -> file.liveBytes() < smallBytes)
+                .limit(MAX_SMALL_FILES)
+                .toList();
+        return candidates.stream()
+                .filter(file -> file.garbageShare() >= urgency.garbageShare)
+                .max(Comparator.comparingDouble(Blobs::garbageShare))
+                .map(List::of)
+                .orElse(small.size() == MAX_SMALL_FILES ? small : List.of());
+    }
+
+    private void begin(Blobs blobs) {
+        Path file = BlobFile.in(database.folder(), blobs.number());
+        chosen.add(blobs.number());
+        try {
+            BlobFile.read(file, keys::add);
+        } catch (NoSuchFileException e) {
+            // Its last value was deleted meanwhile.
+        } catch (IOException e) {
+            throw new StoreException("cannot read " + file + ": " + Disk.reason(e), e);
+        }
+    }
+
+    private void rewriteSome() {
+        long left = Math.max(1, writeBufferBytes / STEP_PART);
+        while (left > 0 && !keys.isEmpty() && !files.isFlushing()) {
+            left -= rewriteBatch(Math.min(left, BATCH_BYTES));
+        }
+        if (keys.isEmpty() && writtenBytes > liveBytes) {
+            smallBytes = Math.min(smallBytes, writeBufferBytes / SMALL_PART * liveBytes / writtenBytes);
+        }
+    }
+
+    /** Returns how many bytes it has read. */
+    private long rewriteBatch(long bytes) {
+        long deletedBefore = database.deletedValueBytes();
+        List<byte[]> live = new ArrayList<>();
+        try (Batch batch = database.batch()) {
+            while (!keys.isEmpty() && (live.isEmpty() || batch.bytes() < bytes)) {
+                byte[] key = keys.remove();
+                byte[] value = database.get(Family.VALUES, key);
+                if (value != null) {
+                    batch.put(Family.VALUES, key, value);
+                    live.add(key);
+                }
+            }
+            if (database.rewrite(batch, deletedBefore)) {
+                writtenBytes += batch.bytes();
+            } else {
+                keys.addAll(live);
+            }
+            return batch.bytes();
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.trivet.statemachine.storage;
+
+import io.trivet.statemachine.storage.Database.Family;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.Env;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
+
+/** RocksDB's options for one {@link Database}. What is not set here has RocksDB's default on purpose. */
+final class RocksOptions {
+    private static final int BLOOM_BITS_A_KEY = 10;
+
+    /** Data goes first: what is read again is in the row cache, and a look-up needs two blocks of indexes for one of data. */
+    private static final double SHARE_OF_CACHE_FOR_INDEXES = 0.8;
+
+    private static final int INDEX_PIECE_BYTES = 4 << 10;
+
+    /** RocksDB keeps open files in 64 shards, unless it is told otherwise, and at least one in each whatever the limit. */
+    private static final int FILES_A_SHARD = 8;
+
+    private static final int BACKGROUND_JOBS = 2;
+    private static final long INFO_LOG_BYTES = 1 << 20;
+    private static final int INFO_LOGS = 3;
+
+    /** Normal levels have ten times as much as the one above; so a compaction of a file or two is below this. */
+    private static final long MAX_COMPACTION_BYTES = 512L << 20;
+
+    /** A flush writes one blob file, unless the write buffer is larger than this. */
+    private static final long BLOB_FILE_BYTES = 64L << 20;
+
+    /** New tables of the long values are short and hardly overlap, so writes need not slow down at RocksDB's 20. */
+    private static final int MANY_NEW_VALUE_TABLES = 64;
+
+    private final StoreOptions options;
+    private final NativeObjects natives;
+    private final LRUCache cache;
+    private final BloomFilter bloom;
+    private final SstFileManager fileManager;
+
+    /** @param natives takes what has to be freed after the database */
+    RocksOptions(StoreOptions options, NativeObjects natives) throws RocksDBException {
+        this.options = options;
+        this.natives = natives;
+        this.cache = natives.keep(new LRUCache(options.blockCacheBytes(), -1, false, SHARE_OF_CACHE_FOR_INDEXES));
+        this.bloom = natives.keep(new BloomFilter(BLOOM_BITS_A_KEY));
+        this.fileManager = natives.keep(new SstFileManager(Env.getDefault()));
+    }
+
+    SstFileManager fileManager() {
+        return fileManager;
+    }
+
+    ColumnFamilyOptions of(Family family) {
+        return switch (family) {
+            case HISTORY, CHANGES -> family(tables());
+            case LATEST, META -> family(lookedUpTables());
+            // Compactions move only the references to the values. The GarbageCollector says why RocksDB's own is off.
+            case VALUES ->
+                family(lookedUpTables())
+                        .setLevel0SlowdownWritesTrigger(MANY_NEW_VALUE_TABLES)
+                        .setLevel0StopWritesTrigger(2 * MANY_NEW_VALUE_TABLES)
+                        .setEnableBlobFiles(true)
+                        .setMinBlobSize(0)
+                        .setBlobFileSize(BLOB_FILE_BYTES)
+                        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+                        .setEnableBlobGarbageCollection(false);
+        };
+    }
+
+    DBOptions ofDatabase(boolean create) {
+        return natives.keep(new DBOptions())
+                .setCreateIfMissing(create)
+                .setErrorIfExists(create)
+                .setCreateMissingColumnFamilies(create)
+                .setSstFileManager(fileManager)
+                .setAtomicFlush(true)
+                .setAvoidFlushDuringShutdown(true)
+                .setParanoidChecks(true)
+                .setDbWriteBufferSize(options.writeBufferBytes())
+                .setMaxOpenFiles(options.openFiles())
+                .setTableCacheNumshardbits(log2(options.openFiles() / FILES_A_SHARD))
+                .setMaxBackgroundJobs(BACKGROUND_JOBS)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(INFO_LOG_BYTES)
+                .setKeepLogFileNum(INFO_LOGS)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0);
+    }
+
+    /** Rounded down, and 0 for 0. */
+    private static int log2(int number) {
+        return Integer.numberOfTrailingZeros(Integer.highestOneBit(Math.max(1, number)));
+    }
+
+    private ColumnFamilyOptions family(BlockBasedTableConfig tables) {
+        return natives.keep(new ColumnFamilyOptions())
+                .setWriteBufferSize(options.writeBufferBytes())
+                .setMaxWriteBufferNumber(2)
+                .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
+                // The same on all levels, so that RocksDB can move a new file down without rewriting it.
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setTableFormatConfig(tables);
+    }
+
+    private BlockBasedTableConfig tables() {
+        return new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinL0FilterAndIndexBlocksInCache(true);
+    }
+
+    /**
+     * For look-ups of single keys, however many there are: the index and the filter of a table file are in pieces of the
+     * size of a block, of which a look-up needs one each. In one piece they are the better part of a megabyte, and with ten
+     * million keys the cache holds few of them.
+     */
+    private BlockBasedTableConfig lookedUpTables() {
+        return tables().setFilterPolicy(bloom)
+                .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setMetadataBlockSize(INDEX_PIECE_BYTES)
+                .setPinTopLevelIndexAndFilter(true);
+    }
+}

@@ -1,0 +1,57 @@
+package io.trivet.statemachine.storage;
+
+import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Database.View;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The {@link LongValues} that only earlier revisions have. {@code history} notes each under the change that superseded it, so a compaction
+ * finds them without reading the other changes. A note has the value's key and its length. Stateless.
+ */
+public final class SupersededValues {
+    private static final int KEY_BYTES = Long.BYTES + Integer.BYTES;
+
+    private SupersededValues() {}
+
+    /** The note for a superseded row whose value is stored apart. */
+    public static byte[] note(byte[] row) {
+        return ByteBuffer.allocate(KEY_BYTES + Integer.BYTES)
+                .put(LongValues.key(row))
+                .putInt(RecordCodec.bytesApart(row))
+                .array();
+    }
+
+    private static int bytes(byte[] note) {
+        return ByteBuffer.wrap(note).getInt(KEY_BYTES);
+    }
+
+    /** Has a batch delete the values that the revisions from one on and before another have superseded, and their notes. */
+    public static void delete(Database database, Batch batch, long first, long end) {
+        byte[] from = Keys.supersededValue(first, 0);
+        byte[] before = Keys.supersededValue(end, 0);
+        try (Cursor notes = database.rows(Family.HISTORY, from, before)) {
+            if (notes.hasRow()) {
+                batch.delete(Family.HISTORY, from, before);
+            }
+            for (; notes.hasRow(); notes.next()) {
+                byte[] note = notes.value();
+                batch.deleteValue(Arrays.copyOf(note, KEY_BYTES), bytes(note));
+            }
+        }
+    }
+
+    /** How many bytes they have together. It stops counting above a number. */
+    public static long bytes(View view, long enough) {
+        long first = Meta.state(view).compactedRevision() + 1;
+        long bytes = 0;
+        try (Cursor notes =
+                view.rows(Family.HISTORY, Keys.supersededValue(first, 0), Keys.supersededValue(Long.MAX_VALUE, 0))) {
+            for (; notes.hasRow() && bytes <= enough; notes.next()) {
+                bytes += bytes(notes.value());
+            }
+        }
+        return bytes;
+    }
+}
