@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND")
 final class MemberCommand implements Runnable {
     private static final String ROW = "%-16s %-12s %-22s %-22s %8s %9s%s%n";
+    private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     @Spec
@@ -72,10 +73,10 @@ final class MemberCommand implements Runnable {
                 names = "--wait",
                 paramLabel = "DURATION",
                 converter = FlagConverter.Wait.class,
-                defaultValue = "10m",
-                description = "how long to wait until the member has caught up, 0 not to; by default 10m")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private Duration time;
+                description =
+                        "how long to wait until the member has caught up, 0 not to; by default until it has made no"
+                                + " progress for 10m")
+        private @Nullable Duration time;
     }
 
     @Command(name = "list", description = "Lists the members.", mixinStandardHelpOptions = true)
@@ -253,11 +254,20 @@ final class MemberCommand implements Runnable {
     /** Waits until a member has all data and, unless it is an observer, votes; prints each change of its state. */
     private static void caughtUp(Common common, TrivetClient client, WaitOption waiting, String id, boolean observer)
             throws ClusterException, InterruptedException {
-        long end = System.nanoTime() + waiting.time.toNanos();
+        Duration given = waiting.time;
+        Duration time = given == null ? WITHOUT_PROGRESS : given;
+        long end = System.nanoTime() + time.toNanos();
         String shown = "";
+        long progress = 0;
         while (System.nanoTime() < end) {
             Optional<Member> member = member(client, id);
             String now = member.map(MemberProgress::of).orElse("does not answer yet");
+            long reached =
+                    member.map(one -> one.loadedBytes() + one.appliedIndex()).orElse(progress);
+            if (given == null && reached != progress) {
+                progress = reached;
+                end = System.nanoTime() + time.toNanos();
+            }
             if (!now.equals(shown)) {
                 common.print(id + " " + now);
                 shown = now;
@@ -267,8 +277,9 @@ final class MemberCommand implements Runnable {
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
-        if (!waiting.time.isZero()) {
-            throw new ClusterException(id + " has not caught up after " + waiting.time.toSeconds() + " s: it " + shown);
+        if (!time.isZero()) {
+            throw new ClusterException(id + " has not caught up after " + time.toSeconds() + " s"
+                    + (given == null ? " without progress" : "") + ": it " + shown);
         }
     }
 

@@ -178,9 +178,11 @@ public final class ClusterService {
         if (staleness != null && staleness.compareTo(allowed) <= 0) {
             return new Health(true, "ready");
         }
-        String fault = own().fault();
-        if (!fault.isEmpty()) {
-            return new Health(false, "not ready: " + fault);
+        MemberStatus own = own();
+        if (!own.fault().isEmpty()) {
+            return new Health(false, "not ready: " + own.fault());
+        } else if (own.loading().totalBytes() > 0) {
+            return new Health(false, "not ready: loading its data, " + own.loading());
         }
         String leader = cluster.leader();
         if (leader == null) {
@@ -190,7 +192,7 @@ public final class ClusterService {
         return new Health(
                 false,
                 staleness == null
-                        ? "not ready: catching up with " + leader
+                        ? "not ready: catching up with " + leader + ", at log index " + own.appliedIndex()
                         : "not ready: " + leader + " has not confirmed a read for " + staleness.toMillis() + " ms");
     }
 }
