@@ -4,6 +4,8 @@ import io.trivet.bench.load.compare.CompareCommand;
 import io.trivet.bench.load.compare.CompareOptions;
 import io.trivet.bench.load.failover.FailoverCommand;
 import io.trivet.bench.load.failover.FailoverOptions;
+import io.trivet.bench.load.large.LargeCommand;
+import io.trivet.bench.load.large.LargeOptions;
 import io.trivet.bench.load.watch.WatchCommand;
 import io.trivet.bench.load.watch.WatchOptions;
 import io.trivet.torture.options.UsageException;
@@ -61,6 +63,17 @@ public final class Bench {
               --warm-up N        how many seconds of the same load go before; 3 by default
               --value-size N, --keys N, --report DIR   as above; data/compare by default
 
+            Usage: bin/bench large [OPTION…]       fills a store with large objects, then reads, lists, counts and updates them as
+                                                   Kubernetes does; with the bytes that a node writes to disk for each that is sent
+              --with etcd        measures three members of etcd too
+              --objects N        how many; 150000 by default. Each node needs twice their size on disk
+              --value-size N     bytes of an object; 6000 by default
+              --churn N          how many updates, with compactions between, end the run; as many as objects by default
+              --settle N         how many seconds each system does all of that with a few objects first; 60 by default
+              --rounds N         in how many turns each system does each phase; 5 by default
+              --seconds N        how long a turn of reads lasts; 3 by default
+              --endpoints A,B…   as above, without TLS. It writes under /registry/pods/, which must be empty, and compacts
+              --report DIR       where the nodes' folders go; data/large by default
             Usage: bin/bench watch [OPTION…]       how many changes a second watchers of all keys hear of, and how soon after a set's
                                                    answer
 
@@ -111,6 +124,7 @@ public final class Bench {
                     new FailoverCommand(FailoverOptions.parse(options), System.out).run();
                     yield DONE;
                 }
+                case "large" -> new LargeCommand(LargeOptions.parse(options), System.out).run() ? DONE : WRONG_ANSWER;
                 case "micro" -> MicroCommand.run(options);
                 case "watch" -> new WatchCommand(WatchOptions.parse(options), System.out).run() ? DONE : WRONG_ANSWER;
                 case "run" -> new RunCommand(RunOptions.parse(options), System.out).run();

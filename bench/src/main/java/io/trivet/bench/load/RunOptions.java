@@ -3,13 +3,13 @@ package io.trivet.bench.load;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Schedule;
+import io.trivet.bench.load.system.TrivetEndpoints;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.options.Arguments;
 import io.trivet.torture.options.UsageException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -69,7 +69,7 @@ record RunOptions(
                 case "--rate" -> rate = words.integer(1, FASTEST);
                 case "--consistency" ->
                     linearizable = words.oneOf(List.of("linearizable", "stale")).equals("linearizable");
-                case "--endpoints" -> endpoints = endpoints(words.list());
+                case "--endpoints" -> endpoints = TrivetEndpoints.parse(words.list());
                 case "--tls" -> tls = true;
                 case "--report" -> report = Path.of(words.value()).toAbsolutePath();
                 default -> throw words.unknown();
@@ -89,25 +89,6 @@ record RunOptions(
                 endpoints,
                 tls,
                 ProjectRoot.find().folder().resolve(report));
-    }
-
-    private static List<URI> endpoints(List<String> addresses) throws UsageException {
-        List<URI> endpoints = new ArrayList<>();
-        for (String address : addresses) {
-            try {
-                URI endpoint = URI.create(address);
-                if (String.valueOf(endpoint.getScheme()).matches("https?")
-                        && endpoint.getHost() != null
-                        && endpoint.getPort() > 0) {
-                    endpoints.add(endpoint);
-                    continue;
-                }
-            } catch (IllegalArgumentException e) {
-                // reported below
-            }
-            throw new UsageException("--endpoints takes addresses such as http://127.0.0.1:8001, not " + address);
-        }
-        return List.copyOf(endpoints);
     }
 
     Schedule schedule() {

@@ -105,6 +105,17 @@ class BenchIT {
     }
 
     @Test
+    void when_largeObjectsAreMeasured_then_everyAnswerIsRight_andWrittenBytesAreCounted() {
+        String line = "bin/bench large --objects 1000 --settle 0 --rounds 1 --seconds 1 --report ";
+        Tool large = Tool.run(LIMIT, Map.of(), List.of((line + REPORTS.resolve("large")).split(" ", -1)));
+        assertEquals(0, large.exitCode(), large.output() + large.messages());
+        for (String phase : List.of("creations", "updates", "churn")) {
+            String withBytes = "(?s).*\\n" + phase + " +trivet [^\\n]* 0 +\\d+\\.\\d\\d +\\d+\\n.*";
+            assertTrue(large.output().matches(withBytes), large::output);
+        }
+    }
+
+    @Test
     void when_watchesAreMeasured_then_everyWatcherHearsOfEveryChange() throws IOException {
         String line =
                 "bin/bench watch --watchers 2,30 --rate 100 --settle 0 --warm-up 0 --rounds 1 --seconds 1 --report ";

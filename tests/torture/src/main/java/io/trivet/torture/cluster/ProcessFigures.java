@@ -36,6 +36,15 @@ public record ProcessFigures(long residentKib, int threads, Duration cpu) {
         }
     }
 
+    /** How many bytes a process has had written to disks, also those that the kernel has still to write. */
+    public static long writtenBytes(long pid) {
+        try {
+            return number(Files.readAllLines(Path.of("/proc", Long.toString(pid), "io")), "write_bytes:");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static Duration cpu(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return TICK.multipliedBy(Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]));

@@ -1,0 +1,169 @@
+package io.trivet.bench.load.large;
+
+import io.netty.channel.EventLoop;
+import io.trivet.bench.load.etcd.GrpcChannels;
+import io.trivet.bench.load.system.Target;
+import io.trivet.torture.cluster.ProcessFigures;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The objects of one run on one system, and the calls of each phase. One thread. */
+final class LargeStore implements AutoCloseable {
+    /** Fewer than the revisions that Trivet keeps by default, so that the earlier pages stay readable. */
+    private static final int MOST_UPDATES = 50_000;
+
+    private static final int MOST_CLIENTS = 64;
+
+    private final Target target;
+    private final GrpcChannels channels;
+    private final LargeOptions options;
+    private final EventLoop loop;
+    private final Pods pods;
+    private final List<PodClient> clients = new ArrayList<>();
+
+    /** The same for each system, so that they get the same writes. */
+    private final Random random = new Random(1);
+
+    private final List<Integer> creations;
+    private final List<Integer> updates;
+    private long revisionBeforeUpdates;
+    private long revisionBeforeTurn;
+
+    /**
+     * A turn, and what it has cost one node on average.
+     *
+     * @param sentBytes of the keys and values that were written
+     * @param diskBytes that a node wrote to its disk meanwhile
+     * @param residentMib of the largest node, at the end
+     */
+    record Figures(Turn.Result calls, long sentBytes, long diskBytes, long residentMib) {}
+
+    /** Takes a system whose processes are running. */
+    LargeStore(Target target, GrpcChannels channels, LargeOptions options, EventLoop loop) {
+        this.target = target;
+        this.channels = channels;
+        this.options = options;
+        this.loop = loop;
+        this.pods = new Pods(options.objects(), options.valueBytes());
+        this.creations = shuffled(pods.count(), 1);
+        this.updates = shuffled(Math.min(pods.count() / 2, MOST_UPDATES), 2);
+        IntStream.range(0, MOST_CLIENTS)
+                .forEach(client -> clients.add(new PodClient(channels.acquire(loop, client), pods)));
+        if (clients.get(0).counted().join() != 0) {
+            throw new IllegalStateException(
+                    target.name() + " has keys under " + Pods.START.toStringUtf8() + " already");
+        }
+    }
+
+    private List<Integer> shuffled(int count, int step) {
+        List<Integer> numbers =
+                IntStream.range(0, count).mapToObj(i -> i * step).collect(Collectors.toCollection(ArrayList::new));
+        Collections.shuffle(numbers, random);
+        return numbers;
+    }
+
+    /** Deletes the objects. */
+    void clear() {
+        once(() -> clients.get(0).deleteAll());
+    }
+
+    /** @param round from 0 */
+    Figures turn(Phase phase, int round) {
+        prepare(phase, round);
+        long before = diskBytes();
+        Turn.Result result = Turn.run(loop, phase.clients(), calls(phase, round));
+        long sent = phase.writes() ? result.micros().getTotalCount() * pods.bytes() : 0;
+        return new Figures(result, sent, diskBytes() - before, residentMib());
+    }
+
+    private void prepare(Phase phase, int round) {
+        if (phase == Phase.UPDATE && round == 0) {
+            revisionBeforeUpdates = pods.newest();
+            revisionBeforeTurn = pods.newest();
+        } else if (phase == Phase.CHURN) {
+            once(() -> clients.get(0).compact(revisionBeforeTurn));
+            revisionBeforeTurn = pods.newest();
+        }
+    }
+
+    private void once(Turn.Call call) {
+        Iterator<Turn.Call> one = List.of(call).iterator();
+        Turn.run(loop, 1, client -> one.hasNext() ? one.next() : null);
+    }
+
+    private Turn.Calls calls(Phase phase, int round) {
+        return switch (phase) {
+            case CREATE -> writes(creations, round);
+            case GET -> reads(client -> client.get(any(pods.count()), 1));
+            case PAGE -> reads(client -> client.page(any(pods.count()), 0));
+            case COUNT -> reads(PodClient::count);
+            case UPDATE -> writes(updates, round);
+            case PAST_PAGE -> reads(client -> client.page(any(2 * updates.size()), revisionBeforeUpdates));
+            case CHURN -> churn();
+        };
+    }
+
+    private static int any(int count) {
+        return ThreadLocalRandom.current().nextInt(count);
+    }
+
+    /** This round's share of some objects. */
+    private Turn.Calls writes(List<Integer> all, int round) {
+        int rounds = options.rounds();
+        Iterator<Integer> share = all.subList(
+                        all.size() / rounds * round,
+                        round == rounds - 1 ? all.size() : all.size() / rounds * (round + 1))
+                .iterator();
+        return client -> share.hasNext() ? write(client, share.next()) : null;
+    }
+
+    /** Each client has its own objects, so that none has a conflict. */
+    private Turn.Calls churn() {
+        AtomicInteger left = new AtomicInteger(Math.max(1, options.churn() / options.rounds()));
+        int each = pods.count() / MOST_CLIENTS;
+        return client ->
+                left.getAndDecrement() > 0 ? write(client, random.nextInt(each) * MOST_CLIENTS + client) : null;
+    }
+
+    private Turn.Call write(int client, int pod) {
+        return () -> clients.get(client).write(pod);
+    }
+
+    /** A lone client asks the members in turn, as etcd's own client does. */
+    private Turn.Calls reads(Function<PodClient, CompletableFuture<?>> read) {
+        long end = System.nanoTime() + options.length().toNanos();
+        AtomicInteger calls = new AtomicInteger();
+        return client -> {
+            PodClient next = clients.get(calls.getAndIncrement() % clients.size());
+            return System.nanoTime() - end < 0 ? () -> read.apply(next) : null;
+        };
+    }
+
+    private long diskBytes() {
+        return (long) target.processes().values().stream()
+                .mapToLong(ProcessFigures::writtenBytes)
+                .average()
+                .orElse(0);
+    }
+
+    private long residentMib() {
+        return target.processes().values().stream()
+                .mapToLong(pid -> ProcessFigures.of(pid).residentKib() >> 10)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
+    public void close() {
+        IntStream.range(0, clients.size()).forEach(client -> channels.release(loop, client));
+    }
+}
