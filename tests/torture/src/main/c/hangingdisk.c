@@ -51,7 +51,7 @@ static int is_table(int fd) {
   char link[32], path[4096];
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   ssize_t length = readlink(link, path, sizeof path);
-  return length > 4 && memcmp(path + length - 4, ".sst", 4) == 0;
+  return length > 5 && (memcmp(path + length - 4, ".sst", 4) == 0 || memcmp(path + length - 5, ".blob", 5) == 0);
 }
 
 ssize_t pread(int fd, void *bytes, size_t count, off_t offset) {

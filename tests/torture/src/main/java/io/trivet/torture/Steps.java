@@ -1,6 +1,7 @@
 package io.trivet.torture;
 
 import io.trivet.torture.Step.Kind;
+import io.trivet.torture.workload.Values;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NavigableMap;
@@ -59,6 +60,6 @@ final class Steps implements Iterator<Step> {
         int node = random.nextInt(nodes);
         Duration timeout = Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS + 1));
         taken++;
-        return new Step(kind, key, node, client + "-" + taken, timeout);
+        return new Step(kind, key, node, Values.of(String.valueOf(client), taken), timeout);
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.torture.history;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,8 @@ public record Operation(
         Outcome outcome,
         long start,
         long end) {
+    /** What makes a value long. */
+    private static final Pattern PADDING = Pattern.compile("~{20,}");
 
     /** The end of an operation that may still take effect. */
     public static final long NEVER = Long.MAX_VALUE;
@@ -117,7 +120,7 @@ public record Operation(
         if (storeRevision > 0 && storeRevision != revision) {
             text.append(", store at ").append(storeRevision);
         }
-        return text.toString();
+        return PADDING.matcher(text).replaceAll(run -> "~(" + run.group().length() + " times)");
     }
 
     private String what() {

@@ -7,6 +7,7 @@ import io.trivet.torture.history.History;
 import io.trivet.torture.multikey.Call.Append;
 import io.trivet.torture.multikey.Call.Delete;
 import io.trivet.torture.multikey.Call.Transaction;
+import io.trivet.torture.workload.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,7 +158,7 @@ public final class MultiKeyClient implements Runnable {
     }
 
     private void append() {
-        String value = session.process() + "-" + writer.writes();
+        String value = Values.of(String.valueOf(session.process()), writer.writes());
         writer.write(
                 (node, key) -> node.appendAsync(Keys.QUEUE, value, key, session.timeout()),
                 answer -> new Append(Keys.QUEUE, value));

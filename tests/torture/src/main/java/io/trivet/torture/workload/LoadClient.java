@@ -70,7 +70,7 @@ final class LoadClient implements Runnable {
 
     private String value() {
         calls++;
-        return "client" + number + "-" + calls;
+        return Values.of("client" + number, calls);
     }
 
     private ReadOptions read() {

@@ -19,10 +19,11 @@ public final class DataFiles {
 
     private DataFiles() {}
 
-    /** The largest table file in a directory; empty when there is none. */
+    /** The largest table file or blob file in a directory; empty when there is none. */
     public static Optional<Path> largestTable(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".sst"))
+            return files.filter(file ->
+                            file.toString().endsWith(".sst") || file.toString().endsWith(".blob"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()));
         } catch (IOException e) {
             return Optional.empty(); // a snapshot may be replaced at any time
