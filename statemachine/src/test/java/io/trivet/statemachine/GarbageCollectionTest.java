@@ -19,7 +19,7 @@ import io.trivet.statemachine.storage.Disk;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
-import java.io.IOException;
+import io.trivet.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -65,7 +65,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void when_fewValuesOfSomeFilesAreLeft_then_onlyTheseAreWrittenAgain() throws IOException {
+    void when_fewValuesOfSomeFilesAreLeft_then_onlyTheseAreWrittenAgain() throws Exception {
         fill(0, 5);
         Set<Path> untouched = blobFiles();
         fill(5, 10);
@@ -78,7 +78,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void when_littleIsDeleted_then_itsSpaceComesBackOnlyIfThereIsNone() throws IOException {
+    void when_littleIsDeleted_then_itsSpaceComesBackOnlyIfThereIsNone() throws Exception {
         fill(0, 5);
         Set<Path> files = blobFiles();
         delete(key -> key % 20 == 0, 5);
@@ -90,7 +90,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void when_valuesWereDeletedBeforeARestart_then_theirSpaceComesBack() throws IOException {
+    void when_valuesWereDeletedBeforeARestart_then_theirSpaceComesBack() throws Exception {
         fill(0, 3);
         delete(key -> true, 3);
         store.close();
@@ -100,7 +100,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void when_theDiskHasNoRoom_then_nothingIsWritten() throws IOException {
+    void when_theDiskHasNoRoom_then_nothingIsWritten() throws Exception {
         fill(0, 3);
         delete(key -> key % 10 != 0, 3);
         Set<Path> files = blobFiles();
@@ -125,7 +125,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void when_eachFlushHasOneValue_then_theirFilesAreMerged() throws IOException {
+    void when_eachFlushHasOneValue_then_theirFilesAreMerged() throws Exception {
         for (int key = 0; key < 40; key++) {
             put(key);
             store.flush();
@@ -147,7 +147,7 @@ class GarbageCollectionTest {
 
     /** The copy takes space until the file is deleted. */
     @Test
-    void when_spaceIsShort_then_eachFileIsDeletedBeforeTheNextIsCopied() throws IOException {
+    void when_spaceIsShort_then_eachFileIsDeletedBeforeTheNextIsCopied() throws Exception {
         fill(0, 10);
         delete(key -> key % 5 == 0, 10);
         long before = blobBytes();
@@ -177,7 +177,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void when_anyByteOfABlobFileIsDamaged_then_itsVerificationFails() throws IOException {
+    void when_anyByteOfABlobFileIsDamaged_then_itsVerificationFails() throws Exception {
         apply(TestLog.put("one", "1".repeat(VALUE_BYTES)));
         apply(TestLog.put("two", "2".repeat(VALUE_BYTES)));
         store.flush();
@@ -225,13 +225,19 @@ class GarbageCollectionTest {
         }
     }
 
-    private Set<Path> blobFiles() throws IOException {
+    /** RocksDB may still be deleting files when a compaction has returned. */
+    private Set<Path> blobFiles() throws Exception {
+        Eventually.holds(() -> store.figures().tableBytes()
+                == Disk.list(folder.resolve("store")).stream()
+                        .filter(ImmutableFiles::isOne)
+                        .mapToLong(file -> file.toFile().length())
+                        .sum());
         return Disk.list(folder.resolve("store")).stream()
                 .filter(file -> file.toString().endsWith(".blob"))
                 .collect(Collectors.toSet());
     }
 
-    private long blobBytes() throws IOException {
+    private long blobBytes() throws Exception {
         return blobFiles().stream().mapToLong(file -> file.toFile().length()).sum();
     }
 
