@@ -55,6 +55,13 @@ public final class EtcdCluster implements AutoCloseable {
         return COMMANDS.stream().allMatch(Tool::installed);
     }
 
+    /** @throws IllegalStateException that says how to install etcd, if it is missing */
+    public static void requireInstalled() {
+        if (!installed()) {
+            throw new IllegalStateException("etcd is not installed; apt-get install etcd-server etcd-client");
+        }
+    }
+
     /** Creates an empty folder for a cluster of three below {@code parent}; starts nothing. */
     public static EtcdCluster layOut(Path parent, String name, HttpClient http) {
         return layOut(parent, name, 3, http);

@@ -43,11 +43,7 @@ public final class CompareCommand {
      * @throws IllegalStateException when the measurement is not possible
      */
     public boolean run() throws IOException {
-        for (Peer peer : options.peers()) {
-            peer.missing().ifPresent(how -> {
-                throw new IllegalStateException(how);
-            });
-        }
+        options.peers().forEach(Peer::requireInstalled);
         Files.createDirectories(options.report());
         options.contests().forEach(contest -> results.put(contest, new Comparison()));
         try {

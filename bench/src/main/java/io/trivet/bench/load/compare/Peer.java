@@ -7,7 +7,6 @@ import io.trivet.bench.load.zookeeper.ZooKeeperTarget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A system to compare with. */
@@ -27,15 +26,11 @@ enum Peer {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** How to install the system if it is missing; empty when it is there. ZooKeeper comes with the build. */
-    Optional<String> missing() {
-        return switch (this) {
-            case ETCD ->
-                EtcdCluster.installed()
-                        ? Optional.empty()
-                        : Optional.of("etcd is not installed; apt-get install etcd-server etcd-client");
-            case ZOOKEEPER -> Optional.empty();
-        };
+    /** @throws IllegalStateException that says how to install it, if it is missing */
+    void requireInstalled() {
+        if (this == ETCD) { // ZooKeeper comes with the build
+            EtcdCluster.requireInstalled();
+        }
     }
 
     /** Starts three members in a folder below {@code parent}. */

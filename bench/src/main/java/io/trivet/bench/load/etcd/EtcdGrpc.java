@@ -82,7 +82,7 @@ public class EtcdGrpc implements Connection {
     }
 
     /** The comparison that holds if a record has this revision, which is 0 for one that does not exist. */
-    protected static Compare unchanged(ByteString key, long revision) {
+    public static Compare unchanged(ByteString key, long revision) {
         return Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.MOD)
                 .setKey(key)

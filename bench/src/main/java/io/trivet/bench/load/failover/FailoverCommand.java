@@ -43,8 +43,8 @@ public final class FailoverCommand {
 
     /** Runs the command. */
     public void run() throws IOException {
-        if (options.withEtcd() && !EtcdCluster.installed()) {
-            throw new IllegalStateException("etcd is not installed; apt-get install etcd-server etcd-client");
+        if (options.withEtcd()) {
+            EtcdCluster.requireInstalled();
         }
         if (options.share() > 0) {
             CpuShare.missing().ifPresent(why -> {

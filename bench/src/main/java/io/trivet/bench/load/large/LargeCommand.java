@@ -43,8 +43,8 @@ public final class LargeCommand {
      * @throws IllegalStateException when the measurement is not possible
      */
     public boolean run() throws IOException {
-        if (options.withEtcd() && !EtcdCluster.installed()) {
-            throw new IllegalStateException("etcd is not installed; apt-get install etcd-server etcd-client");
+        if (options.withEtcd()) {
+            EtcdCluster.requireInstalled();
         }
         Files.createDirectories(options.report());
         out.println(options.describe());

@@ -2,7 +2,6 @@ package io.trivet.bench.load.large;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
@@ -16,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.trivet.bench.load.etcd.EtcdGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -47,20 +47,14 @@ final class PodClient {
     CompletableFuture<Void> write(int pod) {
         ByteString key = Pods.key(pod);
         int version = pods.version(pod) + 1;
-        TxnRequest request = TxnRequest.newBuilder()
-                .addCompare(Compare.newBuilder()
-                        .setTarget(Compare.CompareTarget.MOD)
-                        .setKey(key)
-                        .setModRevision(pods.revision(pod)))
+        TxnRequest.Builder request = TxnRequest.newBuilder()
+                .addCompare(EtcdGrpc.unchanged(key, pods.revision(pod)))
                 .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(pods.value(pod, version))))
-                .build();
-        TxnRequest sent = version == 1
-                ? request
-                : request.toBuilder()
-                        .addFailure(RequestOp.newBuilder().setRequestRange(one(pod)))
-                        .build();
-        return call(KVGrpc.getTxnMethod(), sent)
+                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(pods.value(pod, version))));
+        if (version > 1) {
+            request.addFailure(RequestOp.newBuilder().setRequestRange(one(pod)));
+        }
+        return call(KVGrpc.getTxnMethod(), request.build())
                 .thenCompose(response -> response.getSucceeded()
                         ? CompletableFuture.completedFuture(response.getHeader().getRevision())
                         : get(pod, version)) // an attempt that seemed to fail has written it
