@@ -261,7 +261,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             Kind kind, byte[] key, byte @Nullable [] previous, byte @Nullable [] whole, long revision, int ordinal) {
         Change change = new Change(kind, key, previous);
         change.write(batch, revision, ordinal);
-        supersededBytes += previous == null ? 0 : RecordCodec.bytesApart(previous);
+        supersededBytes += RecordCodec.bytesApart(previous);
         changes.add(new KeyChange(revision, ordinal, change, whole));
         setRow(key, previous, whole != null && level >= Level.SIXTH_RELEASE ? values.put(batch, whole) : whole);
     }

@@ -116,8 +116,7 @@ public final class ChangeReader {
                 }
                 if (isWanted) {
                     found.add(new Found(at, place.getInt(), change));
-                    wantedBytes +=
-                            row.length + (change.previous() == null ? 0 : RecordCodec.bytesApart(change.previous()));
+                    wantedBytes += row.length + RecordCodec.bytesApart(change.previous());
                     revisions += isOneMore ? 1 : 0;
                     last = at;
                 }

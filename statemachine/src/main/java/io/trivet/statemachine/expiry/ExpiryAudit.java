@@ -17,6 +17,7 @@ public final class ExpiryAudit {
     private static final int PAGE = 1_000;
 
     private final View view;
+    private final boolean hasAllLocks;
     private final Map<Long, Size> sizes = new HashMap<>();
     private long due;
     private long leased;
@@ -25,6 +26,7 @@ public final class ExpiryAudit {
 
     public ExpiryAudit(View view) {
         this.view = view;
+        this.hasAllLocks = LockIndex.isComplete(view);
     }
 
     /** Whether there is what says when a record ends. To be asked for each, once. */
@@ -32,7 +34,7 @@ public final class ExpiryAudit {
         if (!RecordCodec.expires(row)) {
             return true;
         }
-        require(!LockIndex.isComplete(view) || LockIndex.has(view, key, row), "the index of locks lacks one");
+        require(!hasAllLocks || LockIndex.has(view, key, row), "the index of locks lacks one");
         KeyRecord record = RecordCodec.decodeWithoutValue(row);
         ExpiryTime expiry = record.expiry();
         if (expiry != null) {

@@ -162,9 +162,9 @@ public final class RecordCodec {
         return (row[FLAGS_AT] & VALUE_APART) != 0;
     }
 
-    /** The length of a row's value if that is stored apart, otherwise 0. */
-    public static int bytesApart(byte[] row) {
-        return isValueApart(row) ? ByteBuffer.wrap(row).getInt(row.length - Integer.BYTES) : 0;
+    /** The length of a row's value if that is stored apart; otherwise 0, also for no row. */
+    public static int bytesApart(byte @Nullable [] row) {
+        return row != null && isValueApart(row) ? ByteBuffer.wrap(row).getInt(row.length - Integer.BYTES) : 0;
     }
 
     /** The length of a row with its value, wherever that is stored; 0 for none. Limits count this. */
