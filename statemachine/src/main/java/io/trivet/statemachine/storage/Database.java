@@ -368,9 +368,8 @@ public final class Database implements RowSource, AutoCloseable {
     /** Puts everything written so far on disk. */
     public void flush() {
         checkOpen();
-        // Otherwise RocksDB first waits for compactions that are behind, for seconds, and all writes wait for a
-        // snapshot.
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+        // Not setAllowWriteStall, though this may wait for compactions: with it a flush can miss the last write.
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             rocks.flush(options, List.copyOf(families.values()));
         } catch (RocksDBException e) {
             throw failed("flush " + folder, e);
