@@ -365,12 +365,15 @@ public final class Database implements RowSource, AutoCloseable {
         return files;
     }
 
-    /** Puts everything written so far on disk. */
+    /** Puts everything written so far on disk. Does not wait for compactions, which may get no CPU time for seconds. */
     public void flush() {
         checkOpen();
-        // Not setAllowWriteStall, though this may wait for compactions: with it a flush can miss the last write.
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            rocks.flush(options, List.copyOf(families.values()));
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            // RocksDB 11.8 may return when an earlier flush ends: AtomicFlushMemTables waits for each family with the
+            // memtable number of another.
+            do {
+                rocks.flush(options, List.copyOf(families.values()));
+            } while (files.isFlushing());
         } catch (RocksDBException e) {
             throw failed("flush " + folder, e);
         }
