@@ -21,6 +21,7 @@ import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
+import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
@@ -321,11 +322,11 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** As {@link #walk} does. */
+    /** As {@link #walk} does. It takes no remembered counts: where a page ends must be the same on all replicas. */
     @Override
     public ListResult list(ListRequest request) {
         try (View view = database.view()) {
-            return Lister.list(view, leases.time(), request);
+            return Lister.list(view, new RangeCounts(), leases.time(), request);
         }
     }
 

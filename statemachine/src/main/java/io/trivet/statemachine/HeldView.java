@@ -30,7 +30,7 @@ public final class HeldView implements AutoCloseable {
         return store.use(live -> {
             synchronized (this) {
                 if (!isClosed && live.database() == database) {
-                    return Lister.rows(view, request);
+                    return Lister.rows(view, live.counts(), request);
                 }
             }
             return store.view(now -> now.list(request));

@@ -2,6 +2,7 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -15,7 +16,12 @@ import java.nio.file.Path;
 
 /** An open database with what reads it and what applies to it: what {@link Store} swaps as a whole. */
 record OpenStore(
-        Database database, PublishedState published, Applier applier, Reader reader, GarbageCollector collector) {
+        Database database,
+        PublishedState published,
+        Applier applier,
+        Reader reader,
+        RangeCounts counts,
+        GarbageCollector collector) {
 
     /** Makes a store without a key, on disk when this returns. */
     static void create(Path folder, String clusterId, StoreOptions options) {
@@ -65,6 +71,7 @@ record OpenStore(
                 published,
                 applier,
                 new Reader(database, latest, published),
+                new RangeCounts(),
                 new GarbageCollector(database, options));
     }
 

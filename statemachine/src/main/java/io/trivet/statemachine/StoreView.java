@@ -14,6 +14,7 @@ import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
+import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.locks.LockList;
 import io.trivet.statemachine.locks.LockLister;
 import io.trivet.statemachine.locks.LockQuery;
@@ -37,17 +38,19 @@ import org.jspecify.annotations.Nullable;
 public final class StoreView {
     private final View view;
     private final PublishedState published;
+    private final RangeCounts counts;
     private final ClusterTime time;
     private final LongConsumer progress;
 
-    StoreView(View view, PublishedState published) {
-        this(view, published, bytes -> {});
+    StoreView(View view, PublishedState published, RangeCounts counts) {
+        this(view, published, counts, bytes -> {});
     }
 
-    private StoreView(View view, PublishedState published, LongConsumer progress) {
+    private StoreView(View view, PublishedState published, RangeCounts counts, LongConsumer progress) {
         this.progress = progress;
         this.view = view;
         this.published = published;
+        this.counts = counts;
         this.time = published.time();
     }
 
@@ -56,7 +59,7 @@ public final class StoreView {
      * a rest.
      */
     public ListResult list(ListRequest request) {
-        return Lister.list(view, time, request);
+        return Lister.list(view, counts, time, request);
     }
 
     /** Reads a page of the changes from a revision on. Takes some milliseconds, as {@link #list} does. */
@@ -130,7 +133,7 @@ public final class StoreView {
 
     /** The same view, whose {@link #digest} and {@link #audit} tell how many bytes they have read so far. */
     public StoreView withProgress(LongConsumer read) {
-        return new StoreView(view, published, read);
+        return new StoreView(view, published, counts, read);
     }
 
     /** SHA-256 over all rows of all families: equal stores have equal digests. Reads everything. */

@@ -6,6 +6,7 @@ import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
+import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
@@ -33,7 +34,7 @@ record ViewedRecords(View view, ClusterTime time) implements TransactionRun.Reco
 
     @Override
     public ListResult list(ListRequest request) {
-        return Lister.list(view, time, request);
+        return Lister.list(view, new RangeCounts(), time, request);
     }
 
     @Override

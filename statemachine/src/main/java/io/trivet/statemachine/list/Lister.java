@@ -10,8 +10,6 @@ import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.list.ListResult.Row;
 import io.trivet.statemachine.storage.ClusterTime;
-import io.trivet.statemachine.storage.Cursor;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.LongValues;
@@ -31,6 +29,7 @@ public final class Lister {
     private static final int MAX_STEPS = 20_000;
 
     private final View view;
+    private final RangeCounts counts;
     private final ListRequest request;
     private final Decoder decoder;
     private final List<Entry> entries = new ArrayList<>();
@@ -42,8 +41,9 @@ public final class Lister {
         Found decode(byte[] key, byte[] row);
     }
 
-    private Lister(View view, ListRequest request, Decoder decoder) {
+    private Lister(View view, RangeCounts counts, ListRequest request, Decoder decoder) {
         this.view = view;
+        this.counts = counts;
         this.request = request;
         this.decoder = decoder;
     }
@@ -53,23 +53,27 @@ public final class Lister {
      *
      * @param time by which records expire
      */
-    public static ListResult list(View view, ClusterTime time, ListRequest request) {
+    public static ListResult list(View view, RangeCounts counts, ClusterTime time, ListRequest request) {
         LongValues values = new LongValues(view);
         Function<byte[], KeyRecord> record =
                 request.detail() == Detail.RECORD ? values::record : RecordCodec::decodeWithoutValue;
-        return list(view, request, (key, row) -> new Item(key, ExpiryRows.withExpiry(view, time, record.apply(row))));
+        return list(
+                view,
+                counts,
+                request,
+                (key, row) -> new Item(key, ExpiryRows.withExpiry(view, time, record.apply(row))));
     }
 
     /** Lists records as {@link Row}s. */
-    public static ListResult rows(View view, ListRequest request) {
+    public static ListResult rows(View view, RangeCounts counts, ListRequest request) {
         LongValues values = new LongValues(view);
         Function<byte[], RecordFields> fields = request.detail() == Detail.RECORD
                 ? values::fields
                 : row -> RecordCodec.fields(row).withoutValue();
-        return list(view, request, (key, row) -> new Row(key, fields.apply(row)));
+        return list(view, counts, request, (key, row) -> new Row(key, fields.apply(row)));
     }
 
-    private static ListResult list(View view, ListRequest request, Decoder decoder) {
+    private static ListResult list(View view, RangeCounts counts, ListRequest request, Decoder decoder) {
         StoreState state = Meta.state(view);
         long revision = request.revision() == 0 ? state.revision() : request.revision();
         if (revision > state.revision()) {
@@ -77,7 +81,7 @@ public final class Lister {
         } else if (revision < state.compactedRevision()) {
             return new ListResult.Compacted(state.compactedRevision());
         }
-        return new Lister(view, request, decoder).page(state, revision);
+        return new Lister(view, counts, request, decoder).page(state, revision);
     }
 
     private ListResult.Page page(StoreState state, long revision) {
@@ -85,7 +89,9 @@ public final class Lister {
         if (request.range().isEmpty()) {
             rest = null;
         } else if (revision == state.revision() && isPlainCount()) {
-            rest = countLatest();
+            RangeCounts.Counted counted = counts.count(view, state, request.range(), MAX_STEPS);
+            count = counted.count();
+            rest = counted.rest();
         } else {
             try (RangeWalk walk = new RangeWalk(view, state, request, revision, MAX_STEPS)) {
                 rest = fill(walk);
@@ -98,15 +104,6 @@ public final class Lister {
         return request.detail() == Detail.COUNT
                 && !request.reverse()
                 && request.folding().delimiter().length == 0;
-    }
-
-    /** Does what {@link #fill} would, but reads no keys: each first page of Kubernetes counts all records behind it. */
-    private @Nullable KeyRange countLatest() {
-        KeyRange range = request.range();
-        try (Cursor latest = view.rows(Family.LATEST, range.start(), range.end())) {
-            count = latest.skip(MAX_STEPS);
-            return latest.hasRow() ? range.from(latest.key()) : null;
-        }
     }
 
     /** Returns where the next page begins. */
