@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * JRaft settings that exist only once per process: the buffer that a snapshot is read into, and the pool that runs
+ * JRaft settings that exist only once per process: its buffers for snapshots and entries, and the pool that runs
  * closures. This is the only place in this module with static state that lasts.
  */
 public final class JRaftGlobals {
@@ -19,6 +19,9 @@ public final class JRaftGlobals {
         // Parts of a snapshot are read into a buffer of this size. It grows by the same size and is copied each time:
         // with JRaft's default of 1 KiB, a thousand times for one message.
         System.setProperty("jraft.byte_buf.size", Integer.toString(SNAPSHOT_PART_BYTES));
+        // JRaft would keep the buffers of sent entries for reuse, 256 for each thread and each as large as it ever was:
+        // a leader that replicates long values would hold hundreds of megabytes.
+        System.setProperty("jraft.max_collector_size_per_thread", "0");
     }
 
     private JRaftGlobals() {}

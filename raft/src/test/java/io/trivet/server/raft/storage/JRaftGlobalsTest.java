@@ -10,34 +10,56 @@ import java.io.BufferedReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("its process has the ports of all nodes for a moment, so none could listen again")
-class SnapshotPartTest {
+class JRaftGlobalsTest {
     /** The size itself, and what a reader of files needs besides. */
     private static final long MOST_BYTES = JRaftGlobals.SNAPSHOT_PART_BYTES + (256 << 10);
 
-    /** In a process of its own: JRaft takes the size of its buffers once, and tests before this one use JRaft. */
     @Test
     void when_leaderReadsPartOfSnapshot_then_itDoesNotCopyItAgainForEachKibibyte(@TempDir Path folder)
             throws Exception {
         Path file = folder.resolve("000001.sst");
         Files.write(file, new byte[2 * JRaftGlobals.SNAPSHOT_PART_BYTES]);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Reading.class.getName(),
-                        file.toString())
-                .redirectErrorStream(true)
-                .start();
+        long allocated = run(Reading.class, file.toString());
+        assertTrue(allocated < MOST_BYTES, () -> "a part of a snapshot took " + allocated + " bytes");
+    }
+
+    @Test
+    void when_entriesWereSent_then_theirBufferIsNotKept() throws Exception {
+        assertEquals(0, run(Sending.class));
+    }
+
+    /**
+     * Runs a class in a process of its own, as JRaft takes its settings once, and tests before this one use JRaft. Returns the number that it
+     * prints last.
+     */
+    private static long run(Class<?> main, String... arguments) throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command =
+                new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (BufferedReader out = process.inputReader()) {
             String told = String.join("\n", out.lines().toList());
             assertEquals(0, process.waitFor(), told);
-            long allocated = Long.parseLong(told.substring(told.lastIndexOf('\n') + 1));
-            assertTrue(allocated < MOST_BYTES, () -> "a part of a snapshot took " + allocated + " bytes");
+            return Long.parseLong(told.substring(told.lastIndexOf('\n') + 1));
+        }
+    }
+
+    /** Uses a buffer as JRaft does for entries, and tells how many it keeps then. */
+    static final class Sending {
+        private Sending() {}
+
+        public static void main(String[] arguments) {
+            JRaftGlobals.load();
+            ByteBufferCollector.allocateByRecyclers(512 << 10).recycle();
+            System.out.println(ByteBufferCollector.threadLocalSize());
         }
     }
 
