@@ -322,11 +322,11 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** As {@link #walk} does. It takes no remembered counts: where a page ends must be the same on all replicas. */
+    /** As {@link #walk} does. */
     @Override
     public ListResult list(ListRequest request) {
         try (View view = database.view()) {
-            return Lister.list(view, new RangeCounts(), leases.time(), request);
+            return Lister.list(view, RangeCounts.none(), leases.time(), request);
         }
     }
 

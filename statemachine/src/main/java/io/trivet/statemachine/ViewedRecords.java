@@ -34,7 +34,7 @@ record ViewedRecords(View view, ClusterTime time) implements TransactionRun.Reco
 
     @Override
     public ListResult list(ListRequest request) {
-        return Lister.list(view, new RangeCounts(), time, request);
+        return Lister.list(view, RangeCounts.none(), time, request);
     }
 
     @Override

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * within its range, and reads only the keys between them. Each first page of Kubernetes counts all records behind it.
  *
  * <p>All spans are of one revision. A count at a later one first corrects them by the changes since, or forgets them if these are too many
- * or compacted. So writes pay nothing, and nothing is stored. Thread-safe; for the views of one database.
+ * or compacted. So writes pay nothing, and nothing is stored. A count at an earlier revision reads all keys, also
+ * if it is overtaken meanwhile. Thread-safe; for the views of one database.
  */
 public final class RangeCounts {
     static final int SPAN_KEYS = 1_000;
@@ -58,6 +59,11 @@ public final class RangeCounts {
     /** @param rest the part of the range that is not counted yet; null for none */
     record Counted(long count, @Nullable KeyRange rest) {}
 
+    /** For a transaction: where its pages end must not depend on what a replica has counted before. */
+    public static RangeCounts none() {
+        return new RangeCounts();
+    }
+
     /**
      * Counts at the revision of a view.
      *
@@ -66,24 +72,24 @@ public final class RangeCounts {
      */
     Counted count(View view, StoreState state, KeyRange range, int maxKeys) {
         long known = 0;
-        long read = 0;
+        long scanned = 0;
         for (KeyRange rest = range; !rest.isEmpty(); ) {
-            Span next = firstWithin(view, state, rest);
+            Span next = nextSpan(view, state, rest);
             if (next == null || !Arrays.equals(next.start(), rest.start())) {
-                Counted gap = read(view, state, rest, next, maxKeys - read);
-                read += gap.count();
+                Counted gap = scan(view, state, rest, next, maxKeys - scanned);
+                scanned += gap.count();
                 if (next == null || gap.rest() != null) {
-                    return new Counted(known + read, gap.rest());
+                    return new Counted(known + scanned, gap.rest());
                 }
             }
             known += next.keys();
             rest = rest.from(next.end());
         }
-        return new Counted(known + read, null);
+        return new Counted(known + scanned, null);
     }
 
     /** Reads the keys of a range before a span, or all of them for null. */
-    private Counted read(View view, StoreState state, KeyRange range, @Nullable Span next, long maxKeys) {
+    private Counted scan(View view, StoreState state, KeyRange range, @Nullable Span next, long maxKeys) {
         long count = 0;
         byte[] start = range.start();
         try (Cursor rows = view.rows(Family.LATEST, start, next == null ? range.end() : next.start())) {
@@ -101,8 +107,8 @@ public final class RangeCounts {
         }
     }
 
-    /** Null also if the spans are newer than the view. */
-    private synchronized @Nullable Span firstWithin(View view, StoreState state, KeyRange range) {
+    /** The first span within a range, at the view's revision. Null also if the spans are newer than the view. */
+    private synchronized @Nullable Span nextSpan(View view, StoreState state, KeyRange range) {
         // Asked twice, so that the count of a small range reads no changes.
         return firstWithin(range) != null && advanceTo(view, state) ? firstWithin(range) : null;
     }
@@ -133,7 +139,7 @@ public final class RangeCounts {
         if (revision < state.revision()) {
             boolean isCorrected = false;
             try {
-                isCorrected = revision >= state.compactedRevision() && correct(view, state);
+                isCorrected = revision >= state.compactedRevision() && readChanges(view, state);
             } finally {
                 if (!isCorrected) {
                     clear();
@@ -145,7 +151,7 @@ public final class RangeCounts {
     }
 
     /** Returns false where it gives up, as there are too many changes. */
-    private boolean correct(View view, StoreState state) {
+    private boolean readChanges(View view, StoreState state) {
         int left = Math.min(MAX_CHANGES, spans.size() * CHANGES_A_SPAN);
         if (state.revision() - revision > left) {
             return false;
@@ -154,7 +160,7 @@ public final class RangeCounts {
             for (; changes.hasRow() && left > 0; changes.next()) {
                 byte[] row = changes.value();
                 correct(Change.decode(row));
-                left -= 1 + row.length / LongValues.MIN_BYTES; // rows of earlier releases have long values in them
+                left -= 1 + row.length / LongValues.MIN_BYTES; // below level 8, long values are in the rows
             }
             return !changes.hasRow();
         }

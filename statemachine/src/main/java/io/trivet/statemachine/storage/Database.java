@@ -365,9 +365,10 @@ public final class Database implements RowSource, AutoCloseable {
         return files;
     }
 
-    /** Puts everything written so far on disk. Does not wait for compactions, which may get no CPU time for seconds. */
-    public void flush() {
+    /** Puts everything written so far on disk. One thread at a time, as two could keep each other flushing. */
+    public synchronized void flush() {
         checkOpen();
+        // Otherwise it would wait for compactions before writes have to.
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             // RocksDB 11.8 may return when an earlier flush ends: AtomicFlushMemTables waits for each family with the
             // memtable number of another.
