@@ -84,6 +84,25 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot save Raft snapshots, so its log grows"
           runbook: docs/troubleshooting.md#snapshots-fail
+      - alert: TrivetDataDamaged
+        expr: trivet_data_damaged == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found damage in its data, and has not repaired it yet"
+          runbook: docs/troubleshooting.md#a-node-is-damaged
+      - alert: TrivetReplicasDiffer
+        expr: trivet_check_differs == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The data of {{ $labels.instance }} differs from that of another member, and nothing proves which is right"
+          runbook: docs/troubleshooting.md#replicas-differ
+      - alert: TrivetNodeRepaired
+        expr: time() - trivet_repair_last_timestamp_seconds < 259200
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found damage ({{ $labels.damage }}), and repaired it {{ $value | humanizeDuration }} ago"
+          runbook: docs/troubleshooting.md#a-node-has-repaired-itself
       - alert: TrivetBackupMissing
         expr: time() - max(max_over_time(trivet_backup_last_timestamp_seconds[1d])) > 4500
         for: 75m

@@ -144,6 +144,10 @@ storage:
   row_cache: 48MiB  # a size from 1MiB to 1GiB
   # Memory for data not yet written to disk.
   write_buffer: 32MiB  # a size from 1MiB to 1GiB
+  # Whether a node whose data is damaged repairs itself at its next start.
+  repair: true  # true or false
+  # A node that needs more repairs within 24 hours stays down, as its disk is bad.
+  max_repairs_per_day: 2  # an integer from 1 to 1000
 
 audit:
   # Gets a line for each write, each refusal and each act of an operator; outside data_dir, in a folder that exists.

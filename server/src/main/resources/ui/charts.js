@@ -96,6 +96,17 @@ export function chartsPart() {
   }
 }
 
+/**
+ * @param {string} id
+ * @param {{detail: string, found: string, repaired: string, action: string}} repair a member's last one
+ * @returns {string}
+ */
+function repaired(id, repair) {
+  const seconds = Math.max(0, Math.round((Date.parse(repair.repaired) - Date.parse(repair.found)) / 1000))
+  return `${id} found damage on ${new Date(repair.found).toLocaleString()}, and repaired it in ${seconds} s: it ${repair.action}. ` +
+    `The damage: ${repair.detail}.`
+}
+
 function band(members, frame) {
   const { points, pointed, start, span } = frame
   const row = (name, label, cell) =>
@@ -107,6 +118,7 @@ function band(members, frame) {
     element('div', null, members.map(({ id, shortage }) =>
       shortage && element('p', { class: 'shortage' }, `${id} has no space for more data: ${shortage}.`))),
     element('div', null, members.map(({ id, fault }) => fault && element('p', { class: 'shortage' }, `${id}: ${fault}.`))),
+    element('div', null, members.map(({ id, repair }) => repair && element('p', { class: 'hint' }, repaired(id, repair)))),
     points.length > 0 && [
       FIGURES.map(figure => {
         const top = topOf(figure, points)

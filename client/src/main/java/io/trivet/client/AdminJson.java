@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.admin.Integrity;
 import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
@@ -12,6 +13,7 @@ import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +44,17 @@ final class AdminJson {
                 json.path("revision").asLong(),
                 json.path("level").asInt(),
                 all(json.path("members"), AdminJson::member),
-                json.path("takeover").isObject() ? takeover(json.path("takeover")) : null);
+                json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
+                all(json.path("alerts"), AdminJson::alert));
+    }
+
+    private static ClusterStatus.Alert alert(JsonNode json) {
+        return new ClusterStatus.Alert(
+                json.path("name").asText(),
+                json.path("severity").asText(),
+                json.path("firing").asBoolean(),
+                json.path("summary").asText(),
+                json.path("section").asText());
     }
 
     private static ClusterStatus.Member member(JsonNode json) {
@@ -62,7 +74,32 @@ final class AdminJson {
                 json.path("loaded_bytes").asLong(),
                 json.path("total_bytes").asLong(),
                 behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null,
-                json.path("fault").asText(""));
+                json.path("fault").asText(""),
+                new Integrity(
+                        json.path("damaged").asBoolean(),
+                        json.has("check") ? check(json.path("check")) : null,
+                        json.has("repair") ? repair(json.path("repair")) : null));
+    }
+
+    private static Integrity.Check check(JsonNode json) {
+        return new Integrity.Check(
+                json.path("index").asLong(),
+                json.path("running").asBoolean(),
+                json.path("scrubs").asBoolean(),
+                json.path("verdict").asText(),
+                json.path("digest").asText(""),
+                json.path("read_bytes").asLong(),
+                json.path("total_bytes").asLong());
+    }
+
+    private static Integrity.Repair repair(JsonNode json) {
+        return new Integrity.Repair(
+                json.path("damage").asText(),
+                json.path("detail").asText(),
+                Instant.parse(json.path("found").asText()),
+                Instant.parse(json.path("repaired").asText()),
+                json.path("action").asText(),
+                json.path("aside").asText(""));
     }
 
     static Takeover takeover(JsonNode json) {

@@ -297,6 +297,13 @@ public final class AsyncTrivetClient {
         return change("POST", CLUSTER + "/leader", Json.object().put("to", id));
     }
 
+    /** A second check does no harm, so the call is repeated. */
+    public CompletableFuture<Long> check() {
+        return transport.send(
+                new Call(Kind.REPEATABLE_WRITE, "POST", CLUSTER + "/check", timeout),
+                answer -> Json.body(done(answer)).path("index").asLong());
+    }
+
     public CompletableFuture<Takeover> takeoverPlan() {
         return takeover(new Call(Kind.READ, "GET", TAKEOVER, timeout));
     }

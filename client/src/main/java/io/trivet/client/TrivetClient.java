@@ -266,6 +266,14 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /**
+     * Has all members read their files and compare their replicas now. Returns as soon as they have begun, with the log index of the check.
+     * {@link #status} has the progress and the result of each member.
+     */
+    public long check() {
+        return write(async.check());
+    }
+
+    /**
      * What {@link #takeOver} would do now; changes nothing, and takes a few seconds. It fails with the code {@code majority_answers} while
      * the cluster can elect a leader.
      */

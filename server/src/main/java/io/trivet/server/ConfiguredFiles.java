@@ -4,7 +4,7 @@ import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

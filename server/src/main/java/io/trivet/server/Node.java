@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
+import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.folder.DivergedException;
@@ -14,10 +15,13 @@ import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.Monitor;
+import io.trivet.server.raft.NotRepairedException;
 import io.trivet.server.raft.RaftService;
+import io.trivet.server.raft.RepairMetrics;
+import io.trivet.server.raft.SelfRepair;
 import io.trivet.server.raft.membership.NotAdmittedException;
 import io.trivet.server.raft.membership.RemovedException;
-import io.trivet.server.raft.storage.DamageNote;
+import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
@@ -39,6 +43,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -86,7 +91,7 @@ public final class Node implements AutoCloseable {
     public static Node start(NodeConfig config, FatalErrorHandler fatal) throws StartupException, InterruptedException {
         Node node = new Node(withinOpenFiles(config));
         try {
-            node.startParts(fatal);
+            node.startOrRepair(fatal);
             return node;
         } catch (StartupException | RuntimeException | InterruptedException e) {
             node.closeParts();
@@ -114,11 +119,45 @@ public final class Node implements AutoCloseable {
         return config.withMaxConnections(connections);
     }
 
-    private synchronized void startParts(FatalErrorHandler exit) throws StartupException, InterruptedException {
+    /** Damage that only the start finds is repaired by a second one. */
+    private synchronized void startOrRepair(FatalErrorHandler exit) throws StartupException, InterruptedException {
         Names.cacheBriefly();
         ConfiguredFiles.check(config);
         DataFolder folder = opened(openFolder());
-        FatalErrorHandler fatal = new DamageNote(folder).before(exit);
+        try {
+            startParts(folder, exit);
+        } catch (StartupException e) {
+            if (!note(folder, e)) {
+                throw e;
+            }
+            closeParts();
+            startParts(opened(openFolder()), exit);
+        }
+    }
+
+    /** Returns whether damage has caused a failure, and the next start will know of it. */
+    private static boolean note(DataFolder folder, @Nullable Throwable failure) {
+        Damage damage = Damage.causing(failure);
+        return damage != null && folder.damage().add(damage);
+    }
+
+    private static FatalErrorHandler notingDamage(DataFolder folder, FatalErrorHandler exit) {
+        return new FatalErrorHandler() {
+            @Override
+            public void halt(String message, @Nullable Throwable cause) {
+                note(folder, cause);
+                exit.halt(message, cause);
+            }
+
+            @Override
+            public void removed(String message) {
+                exit.removed(message);
+            }
+        };
+    }
+
+    private void startParts(DataFolder folder, FatalErrorHandler exit) throws StartupException, InterruptedException {
+        FatalErrorHandler fatal = notingDamage(folder, exit);
         long started = scheduler.nanoTime();
         Metrics metrics = opened(new Metrics());
         metrics.addProcess(Version.current());
@@ -135,10 +174,12 @@ public final class Node implements AutoCloseable {
                 opened(IoThreads.start("trivet-clients", config.http().ioThreads()));
         HttpServer http = startHttp(clients, httpTls, audit, metrics, scrapes);
         opened(http::stop);
+        RepairMetrics.register(metrics, folder);
+        Position position = repair(folder, new SelfRepair(scheduler, config, folder, http::starting, clients, raftTls));
         Store store = opened(openStore(folder.store()));
         StoreMetrics storeMetrics = new StoreMetrics(scheduler, metrics, store);
         storeMetrics.register(config.limits().maxStoreBytes());
-        RaftService raft = opened(startRaft(folder, store, fatal, http::starting, metrics, clients, raftTls));
+        RaftService raft = opened(startRaft(folder, store, position, fatal, http::starting, metrics, clients, raftTls));
         storeMetrics.registerAges(raft.log()::clusterMillis);
         Retention retention = opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
         Expiry expiry = opened(new Expiry(scheduler, raft.log(), store, metrics));
@@ -194,7 +235,7 @@ public final class Node implements AutoCloseable {
         LOG.info("{} restarts for the takeover", config.nodeId());
         closeParts();
         try {
-            startParts(fatal);
+            startOrRepair(fatal);
         } catch (StartupException | InterruptedException | RuntimeException | Error e) {
             closeParts();
             if (e instanceof StartupException failed && failed.exitCode() == ExitCode.REMOVED) {
@@ -249,6 +290,22 @@ public final class Node implements AutoCloseable {
             return DataFolder.open(config);
         } catch (DataFolderException e) {
             throw new StartupException(ExitCode.of(e), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Position repair(DataFolder folder, SelfRepair repair) throws StartupException, InterruptedException {
+        checkRaftAddress();
+        try {
+            Position position = repair.run();
+            folder.prepareRaft();
+            return position;
+        } catch (NotRepairedException e) {
+            throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
+        } catch (DataFolderException e) {
+            throw new StartupException(ExitCode.of(e), String.valueOf(e.getMessage()), e);
+        } catch (IOException | UncheckedIOException | StoreException e) {
+            throw new StartupException(
+                    FatalExit.code(e), "the data in " + folder.root() + " cannot be repaired: " + e.getMessage(), e);
         }
     }
 
@@ -322,16 +379,26 @@ public final class Node implements AutoCloseable {
     private RaftService startRaft(
             DataFolder folder,
             Store store,
+            Position position,
             FatalErrorHandler fatal,
             Consumer<String> waiting,
             Metrics metrics,
             IoThreads clients,
             @Nullable TlsConnections tls)
             throws StartupException, InterruptedException {
-        checkRaftAddress();
         try {
             return RaftService.start(
-                    scheduler, config, folder, store, Version.current(), fatal, waiting, metrics, clients, tls);
+                    scheduler,
+                    config,
+                    folder,
+                    store,
+                    position,
+                    Version.current(),
+                    fatal,
+                    waiting,
+                    metrics,
+                    clients,
+                    tls);
         } catch (RemovedException e) {
             throw new StartupException(ExitCode.REMOVED, String.valueOf(e.getMessage()), e);
         } catch (NotAdmittedException | DivergedException e) {

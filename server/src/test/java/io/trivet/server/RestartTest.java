@@ -162,11 +162,12 @@ class RestartTest {
         String checked = Files.readString(identity);
         String own = checked.replaceAll(",\\s*\"crc32c\" : \"\\w+\"", ""); // as releases up to 0.5.0 write it
 
+        Files.delete(identity.resolveSibling("node.json.copy"));
         assertRefused(node, identity, checked.replace("solo", "sole"), "its checksum differs");
         assertRefused(node, identity, own.replace("solo", "node7"), "belongs to node node7");
         assertRefused(node, identity, own.replace("\"test\"", "\"other\""), "belongs to cluster other");
         assertRefused(node, identity, own.replaceAll("\"format\" : [0-9]+", "\"format\" : 99"), "newer version");
-        Files.writeString(identity, own);
+        Files.deleteIfExists(identity.resolveSibling("node.json.copy"));
         Files.writeString(identity, own.substring(0, own.length() / 2));
         assertRefused(node, ExitCode.DATA_FOLDER, "is damaged");
         Files.writeString(identity, own);
@@ -256,7 +257,7 @@ class RestartTest {
             }
         }
         try {
-            node.start();
+            node.restartWith("storage.repair=false");
         } catch (StartupException e) {
             assertEquals(ExitCode.STORAGE, e.exitCode());
             return;
@@ -339,5 +340,21 @@ class RestartTest {
         put(node, "k", "v");
         node.close();
         return node;
+    }
+
+    @Test
+    void when_theOnlyNodeCannotOpenItsStore_then_itMakesItAnewFromItsLog() throws Exception {
+        try (TestNode node = new TestNode(folder)) {
+            node.awaitReady();
+            put(node, "k", "kept");
+            node.abandon();
+            Files.writeString(node.config().dataDir().resolve("store/CURRENT"), "MANIFEST-999999\n");
+
+            node.start();
+
+            node.awaitReady();
+            assertEquals("kept", get(node, "/v1/kv/k").text());
+            assertTrue(get(node, "/v1/cluster").text().contains("made its store anew from its log"));
+        }
     }
 }

@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Three nodes in this process. Its leader changes only when a test has it changed: a busy machine is seldom silent for so long. */
 final class TestCluster implements AutoCloseable {
@@ -17,6 +19,7 @@ final class TestCluster implements AutoCloseable {
 
     private final List<Integer> ports = FreePorts.some(2 * MEMBERS);
     private final List<Node> nodes = new ArrayList<>();
+    private final Map<Integer, String> exits = new ConcurrentHashMap<>();
     private final Path folder;
     private final List<String> settings;
 
@@ -70,7 +73,7 @@ final class TestCluster implements AutoCloseable {
         return folder.resolve("n" + node + ".yaml");
     }
 
-    private void awaitReady(int node) throws Exception {
+    void awaitReady(int node) throws Exception {
         Eventually.holds(() -> ask(node, "GET", "/readyz", "").status() == 200);
     }
 
@@ -80,7 +83,8 @@ final class TestCluster implements AutoCloseable {
             List<String> all = new ArrayList<>(TestTls.overrides(certificates));
             all.addAll(settings);
             all.addAll(more);
-            return Node.start(ConfigLoader.load(configuration(node), all), (message, cause) -> {});
+            return Node.start(
+                    ConfigLoader.load(configuration(node), all), (message, cause) -> exits.put(node, message));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -107,6 +111,28 @@ final class TestCluster implements AutoCloseable {
     /** Stops a node in order. */
     void stop(int node) {
         nodes.get(node).close();
+    }
+
+    Path data(int node) {
+        return folder.resolve("data" + node);
+    }
+
+    /** Waits until a node would have ended its process, stops it, and returns why. */
+    String awaitExit(int node) throws Exception {
+        Eventually.holds(() -> exits.containsKey(node));
+        stop(node);
+        return exits.remove(node);
+    }
+
+    /** Why nodes would have ended their processes, by their numbers. */
+    Map<Integer, String> exits() {
+        return Map.copyOf(exits);
+    }
+
+    /** Starts a node that was stopped. The future completes when it takes part in Raft. */
+    CompletableFuture<Void> begin(int node, String... more) {
+        return CompletableFuture.supplyAsync(() -> started(node, List.of(more)), OwnThread::run)
+                .thenAccept(started -> nodes.set(node, started));
     }
 
     /** Stops all nodes and starts them again. */

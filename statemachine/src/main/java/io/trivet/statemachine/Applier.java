@@ -144,6 +144,8 @@ final class Applier {
             return List.of(compact(entry, compact, pending));
         } else if (writes.get(0).command() instanceof Command.TakeOver takeOver) {
             return List.of(takeOver(entry, takeOver, pending));
+        } else if (writes.get(0).command() instanceof Command.Check check) {
+            return List.of(check(entry, check, pending));
         }
         List<Outcome> outcomes = new ArrayList<>(writes.size());
         for (int i = 0; i < writes.size(); i += LOOKED_UP_AT_ONCE) {
@@ -341,6 +343,13 @@ final class Applier {
             pending.compacted(goal);
         }
         return new Outcome.Compacted(revision, pending.state().compactedRevision());
+    }
+
+    private Outcome check(Entry entry, Command.Check check, ApplyBatch pending) {
+        pending.advance(entry.index(), entry.term());
+        pending.write();
+        published.checked(entry.index(), check);
+        return new Outcome.Checked(pending.state().revision(), entry.index());
     }
 
     /** Everything before it is written already. It is one batch, so a crash leaves all of it or nothing. */

@@ -1,6 +1,7 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.command.Command;
 import java.util.List;
 
 /**
@@ -15,6 +16,9 @@ public interface ChangeListener {
     default boolean isAwaiting() {
         return true;
     }
+
+    /** A {@link Command.Check} was applied, and nothing after it. */
+    default void checked(long index, Command.Check check) {}
 
     /** The store holds another content, in which any key may differ; or a takeover has raised and compacted its revision. */
     void replaced();

@@ -2,6 +2,7 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.LongValues;
@@ -75,6 +76,10 @@ final class PublishedState {
     /** Tells the listeners that the published state does not follow from the changes that they have heard of. */
     void replaced() {
         listeners.forEach(ChangeListener::replaced);
+    }
+
+    void checked(long index, Command.Check check) {
+        listeners.forEach(listener -> listener.checked(index, check));
     }
 
     void listen(List<ChangeListener> all) {

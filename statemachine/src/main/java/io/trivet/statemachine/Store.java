@@ -381,6 +381,21 @@ public final class Store implements AutoCloseable {
         return use(live -> KeptOutcomes.mayHave(live.database(), key.value()));
     }
 
+    /** The store's table files and blob files. Any thread. */
+    public List<Path> files() {
+        return use(live -> live.database().files().immutable());
+    }
+
+    /** See {@link DatabaseFiles#scrub}. Any thread; {@link #replaceWith} and {@link #close} wait for it. */
+    public void scrub(Path file) {
+        run(live -> live.database().files().scrub(file));
+    }
+
+    /** Begins the digest of the store as it is now. Any thread; on the apply thread that is right after an entry. */
+    public ContentDigest beginDigest() {
+        return use(live -> new ContentDigest(this, live.database()));
+    }
+
     /** What the store's files and buffers take now. Any thread; takes about a millisecond. */
     public StoreFigures figures() {
         return use(live -> live.database().files().figures());

@@ -2,7 +2,7 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

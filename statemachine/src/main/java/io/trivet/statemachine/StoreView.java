@@ -4,7 +4,6 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.changes.ChangeReader;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
-import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.StoreException;
@@ -20,12 +19,8 @@ import io.trivet.statemachine.locks.LockLister;
 import io.trivet.statemachine.locks.LockQuery;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.ClusterTime;
-import io.trivet.statemachine.storage.Cursor;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Meta;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -36,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * moment until the function returns, so what may be long comes in pages.
  */
 public final class StoreView {
+    private static final int PROGRESS_BYTES = 4 << 20;
+
     private final View view;
     private final PublishedState published;
     private final RangeCounts counts;
@@ -138,27 +135,13 @@ public final class StoreView {
 
     /** SHA-256 over all rows of all families: equal stores have equal digests. Reads everything. */
     public byte[] digest() {
-        MessageDigest digest = Sha256.digest();
-        long bytes = 0;
-        for (Family family : Family.values()) {
-            if (family != Family.VALUES) { // so that a store without long values has the digest that it had before them
-                update(digest, family.rocksName());
-            }
-            try (Cursor rows = view.rows(family)) {
-                for (; rows.hasRow(); rows.next()) {
-                    bytes += update(digest, rows.key()) + update(digest, rows.value());
-                    progress.accept(bytes);
-                }
-            }
+        RowDigest rows = new RowDigest(view);
+        byte[] digest = null;
+        while (digest == null) {
+            digest = rows.advance(PROGRESS_BYTES);
+            progress.accept(rows.bytes());
         }
-        return digest.digest();
-    }
-
-    /** Returns how many bytes these are. */
-    private static long update(MessageDigest digest, byte[] bytes) {
-        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));
-        digest.update(bytes);
-        return bytes.length;
+        return digest;
     }
 
     /**

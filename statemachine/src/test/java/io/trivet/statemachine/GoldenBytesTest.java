@@ -126,6 +126,12 @@ class GoldenBytesTest {
     }
 
     @Test
+    void when_checkIsEncoded_then_bytesAreGolden() {
+        requireProposal("06" + CLOCK + "0000000000000000" + "00000001" + "20" + "01", new Command.Check(true));
+        requireOutcome("01" + "11" + "0000000000000005" + "0000000000000009", new Outcome.Checked(5, 9));
+    }
+
+    @Test
     void when_takeOverIsEncoded_then_bytesAreGolden() {
         String member = "00000001" + "6e" + "00000002" + "6964" + "00000003" + "723a31" + "00000003" + "683a32";
         Membership membership = new Membership(9, List.of(new Member("n", "id", "r:1", "h:2")), List.of("x"));

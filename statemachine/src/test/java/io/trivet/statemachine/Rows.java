@@ -1,10 +1,10 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
-import io.trivet.statemachine.storage.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.StoreOptions;

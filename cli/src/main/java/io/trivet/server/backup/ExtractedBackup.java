@@ -5,7 +5,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;

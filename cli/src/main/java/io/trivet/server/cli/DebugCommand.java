@@ -8,7 +8,7 @@ import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             ServerCommand.class,
             StatusCommand.class,
+            CheckCommand.class,
             LeaderCommand.class,
             MemberCommand.class,
             LogLevelCommand.class,

@@ -15,7 +15,7 @@ final class ProgressLine implements Progress, AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** {@code bin/trivet} knows whether standard error is a terminal, which Java cannot tell. */
-    private static final boolean IS_SEEN = !"false".equals(System.getProperty("trivet.progress"));
+    static final boolean IS_SEEN = !"false".equals(System.getProperty("trivet.progress"));
 
     private final PrintWriter err;
     private String what = "";

@@ -3,7 +3,9 @@ package io.trivet.server.cli;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.admin.ClusterStatus.Alert;
 import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.client.admin.Integrity;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.ExitCode;
@@ -13,10 +15,12 @@ import io.trivet.server.cli.records.Text;
 import io.trivet.server.cli.takeover.TakeoverText;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
+import io.trivet.server.client.RepairText;
 import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.command.Level;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,7 +31,7 @@ import picocli.CommandLine.Spec;
 /** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
 @Command(
         name = "status",
-        description = "Shows the state of a cluster as a table. Ends with 9 when it has no leader.",
+        description = "Shows the state of a cluster as a table, with its alerts. Ends with 9 when it has no leader.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class StatusCommand implements Callable<Integer> {
@@ -106,6 +110,10 @@ final class StatusCommand implements Callable<Integer> {
             if (!member.fault().isEmpty()) {
                 out.printf(Locale.ROOT, "%s: %s%n", member.id(), member.fault());
             }
+            Integrity.Repair repair = member.integrity().repair();
+            if (repair != null) {
+                out.printf(Locale.ROOT, "%s %s%n", member.id(), RepairText.of(repair));
+            }
             if (!member.shortage().isEmpty()) {
                 out.printf(Locale.ROOT, "%s has no space for more data: %s%n", member.id(), member.shortage());
             }
@@ -114,7 +122,23 @@ final class StatusCommand implements Callable<Integer> {
         if (takeover != null) {
             out.println(TakeoverText.origin(takeover));
         }
+        print(out, status.alerts().stream().filter(Alert::firing).toList());
         out.flush();
+    }
+
+    private static void print(PrintWriter out, List<Alert> alerts) {
+        if (!alerts.isEmpty()) {
+            out.printf(Locale.ROOT, "%nalerts:%n");
+        }
+        for (Alert alert : alerts) {
+            out.printf(
+                    Locale.ROOT,
+                    "  %-8s  %s: %s (docs/troubleshooting.md#%s)%n",
+                    alert.severity(),
+                    alert.name(),
+                    alert.summary(),
+                    alert.section());
+        }
     }
 
     private static void print(PrintWriter out, NodeLoad load) {

@@ -4,7 +4,7 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Verification;
 import io.trivet.server.cli.options.VersionProvider;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -19,7 +19,7 @@ import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -8,7 +8,7 @@ import io.trivet.server.OwnThread;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.backup.Target.Saved;
 import io.trivet.statemachine.checkpoint.BackupFile;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.trivet.server.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.backup.Target.Saved;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

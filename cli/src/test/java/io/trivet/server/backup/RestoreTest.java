@@ -277,6 +277,7 @@ class RestoreTest {
 
     private static void fillWithOtherNode(NodeConfig config) throws Exception {
         try (DataFolder other = DataFolder.open(config)) {
+            other.prepareRaft();
             Files.createDirectories(other.store());
             Files.writeString(other.store().resolve("data"), "someone else's");
         }

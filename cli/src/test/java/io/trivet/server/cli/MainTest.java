@@ -22,7 +22,9 @@ class MainTest {
     @Test
     void when_aCommandIsMisspelt_then_itIsNamed_withOneThatIsLikeIt() {
         assertEquals(2, run("wach", "a"));
-        assertEquals("there is no command 'wach'\nDid you mean: trivet watch?\nSee trivet --help\n", err.toString());
+        assertEquals(
+                "there is no command 'wach'\nDid you mean: trivet watch or trivet check?\nSee trivet --help\n",
+                err.toString());
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the node that was asked
  * @param level what all members understand; 0 from a node of the first release, which does not say
  * @param takeover the last one, from which this cluster has come; null if there was none
+ * @param alerts what is wrong, the worst first
  */
 public record ClusterStatus(
         URI node,
@@ -28,7 +29,21 @@ public record ClusterStatus(
         long revision,
         int level,
         List<Member> members,
-        @Nullable Takeover takeover) {
+        @Nullable Takeover takeover,
+        List<Alert> alerts) {
+
+    /** A cluster without alerts. */
+    public ClusterStatus(
+            URI node,
+            String clusterId,
+            @Nullable String leader,
+            long term,
+            long revision,
+            int level,
+            List<Member> members,
+            @Nullable Takeover takeover) {
+        this(node, clusterId, leader, term, revision, level, members, takeover, List.of());
+    }
 
     /** A cluster that has not come from a takeover. */
     public ClusterStatus(
@@ -41,6 +56,16 @@ public record ClusterStatus(
             List<Member> members) {
         this(node, clusterId, leader, term, revision, level, members, null);
     }
+
+    /**
+     * Something that is wrong now.
+     *
+     * @param name of its rule in {@code conf/alerts.yaml}
+     * @param severity {@code critical} or {@code warning}
+     * @param firing whether it has lasted as long as its rule demands
+     * @param section the anchor in {@code docs/troubleshooting.md} that says what to do
+     */
+    public record Alert(String name, String severity, boolean firing, String summary, String section) {}
 
     /**
      * A node. Of one that is unreachable the numbers are 0, and the version is empty.
@@ -72,7 +97,8 @@ public record ClusterStatus(
             long loadedBytes,
             long totalBytes,
             @Nullable Duration behind,
-            String fault) {
+            String fault,
+            Integrity integrity) {
 
         /** One without a fault. */
         public Member(
@@ -105,7 +131,8 @@ public record ClusterStatus(
                     loadedBytes,
                     totalBytes,
                     behind,
-                    "");
+                    "",
+                    Integrity.UNKNOWN);
         }
 
         /** One of which it is unknown how far it is behind in time. */

@@ -117,7 +117,9 @@ public final class ConfigLoader {
                 new Storage(
                         values.require(Settings.BLOCK_CACHE),
                         values.require(Settings.ROW_CACHE),
-                        values.require(Settings.WRITE_BUFFER)),
+                        values.require(Settings.WRITE_BUFFER),
+                        values.require(Settings.REPAIR),
+                        values.require(Settings.MAX_REPAIRS)),
                 audit(values));
     }
 

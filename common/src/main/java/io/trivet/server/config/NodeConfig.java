@@ -230,8 +230,9 @@ public record NodeConfig(
      */
     public record Retention(long revisions, Duration minAge, Duration interval) {}
 
-    /** The memory that the data may use outside the heap. */
-    public record Storage(long blockCacheBytes, long rowCacheBytes, long writeBufferBytes) {}
+    /** The memory that the data may use outside the heap, and whether damaged data is repaired. */
+    public record Storage(
+            long blockCacheBytes, long rowCacheBytes, long writeBufferBytes, boolean repairs, int maxRepairsPerDay) {}
 
     /**
      * The audit log.

@@ -305,6 +305,17 @@ public final class Settings {
     static final Setting<Long> WRITE_BUFFER =
             setting("storage.write_buffer", size("1MiB", "1GiB"), "32MiB", "Memory for data not yet written to disk.");
 
+    static final Setting<Boolean> REPAIR = setting(
+            "storage.repair",
+            yesOrNo(),
+            "true",
+            "Whether a node whose data is damaged repairs itself at its next start.");
+    static final Setting<Integer> MAX_REPAIRS = setting(
+            "storage.max_repairs_per_day",
+            integer(1, 1000),
+            "2",
+            "A node that needs more repairs within 24 hours stays down, as its disk is bad.");
+
     static final Setting<Path> AUDIT_FILE = setting(
             "audit.file",
             file(),

@@ -119,6 +119,8 @@ final class Samples {
         good.put("storage.block_cache", "17MiB");
         good.put("storage.row_cache", "18MiB");
         good.put("storage.write_buffer", "33MiB");
+        good.put("storage.repair", "false");
+        good.put("storage.max_repairs_per_day", "5");
         good.put("audit.file", "/var/log/trivet/audit.log");
         good.put("audit.required", "true");
         good.put("audit.reads", "true");

@@ -3,7 +3,7 @@ package io.trivet.server.folder;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -23,10 +23,12 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * node.json   which node the folder belongs to: {@link NodeIdentity}
+ * node.json.copy   the same again
  * LOCK        held while a process uses the folder
  * store/      the state machine's RocksDB
  * raft/       log/ meta/ snapshot/
  * backup/     the checkpoint of a backup that is being made
+ * repair.part/, aside-TIME/   see {@link RepairFolder}
  * </pre>
  *
  * <p>Used by one thread at a time; any may read its {@link #identity}, and {@link #update} it.
@@ -39,11 +41,13 @@ public final class DataFolder implements AutoCloseable {
 
     private final Path root;
     private final @Nullable FileChannel lockFile;
+    private final DamageNote damage;
     private volatile NodeIdentity identity;
 
     private DataFolder(Path root, @Nullable FileChannel lockFile, NodeIdentity identity) {
         this.root = root;
         this.lockFile = lockFile;
+        this.damage = new DamageNote(root.resolve("raft"));
         this.identity = identity;
     }
 
@@ -52,7 +56,7 @@ public final class DataFolder implements AutoCloseable {
      * DownloadFolder}.
      *
      * @throws DataFolderException when it is in use, belongs to another node or cluster, was written by a newer
-     *     version, has lost its log, was left by an interrupted restore, or belongs to a member that was removed
+     *     version, was left by an interrupted restore, or belongs to a member that was removed
      */
     public static DataFolder open(NodeConfig config) throws DataFolderException {
         return locked(config, folder -> {
@@ -62,20 +66,19 @@ public final class DataFolder implements AutoCloseable {
             folder.checkState();
             folder.checkOrigin(config);
             DownloadFolder.deleteIfDiskIsFull(folder.raft().resolve("snapshot"));
-            folder.checkLogIsThere();
             folder.closeToOthers();
-            folder.addChecksum();
+            folder.addCopy();
         });
     }
 
-    /** For the file of an earlier release. A node starts without it on a full disk. */
-    private void addChecksum() {
+    /** Earlier releases write neither a checksum nor a copy. A node starts without them on a full disk. */
+    private void addCopy() {
         try {
-            if (!IdentityFile.hasChecksum(root.resolve(IDENTITY))) {
+            if (identityDamage() == null && !IdentityFile.hasCopy(root.resolve(IDENTITY))) {
                 update(identity);
             }
         } catch (IOException e) {
-            LOG.warn("cannot add a checksum to {}: {}", root.resolve(IDENTITY), Disk.reason(e));
+            LOG.warn("cannot make a copy of {}: {}", root.resolve(IDENTITY), Disk.reason(e));
         }
     }
 
@@ -177,6 +180,16 @@ public final class DataFolder implements AutoCloseable {
         return identity;
     }
 
+    /** What is known to be wrong with the node's data. */
+    public DamageNote damage() {
+        return damage;
+    }
+
+    /** Reads {@code node.json}, and says what is wrong with it; null when it is sound. */
+    public synchronized @Nullable String identityDamage() throws IOException {
+        return IdentityFile.damage(root.resolve(IDENTITY));
+    }
+
     public Path root() {
         return root;
     }
@@ -226,10 +239,13 @@ public final class DataFolder implements AutoCloseable {
         Path file = root.resolve(IDENTITY);
         if (FolderContent.isHalfMoved(root)) {
             throw interrupted(root);
-        } else if (!Disk.exists(file)) {
+        }
+        Path copy = IdentityFile.copyOf(file);
+        boolean takesCopy = IdentityFile.damage(file) != null && IdentityFile.damage(copy) == null;
+        if (!takesCopy && !Disk.exists(file)) {
             return isUnused(root) ? expected : null;
         }
-        NodeIdentity identity = IdentityFile.read(file);
+        NodeIdentity identity = IdentityFile.read(takesCopy ? copy : file);
         if (expected != null && !identity.clusterId().equals(expected.clusterId())) {
             throw refused(
                     "the data folder " + root + " belongs to cluster " + identity.clusterId() + ", not "
@@ -351,11 +367,28 @@ public final class DataFolder implements AutoCloseable {
      * The log's folder is created before the store's, and the log before the vote. If the later one exists without the
      * earlier one, the log was lost, and the node might contradict votes and acknowledgements that it has forgotten.
      */
-    private void checkLogIsThere() throws IOException, DataFolderException {
+    public boolean hasLostLog() throws IOException {
         Path log = raft().resolve("log");
         boolean voted = Disk.exists(raft().resolve("meta").resolve("raft_meta"));
         boolean begun = Disk.exists(store()) || identity.state() == State.MEMBER;
-        if ((begun && !Disk.exists(log)) || (voted && !SegmentedLog.exists(log))) {
+        return (begun && !Disk.exists(log)) || (voted && !SegmentedLog.exists(log));
+    }
+
+    /**
+     * Makes the directories that Raft needs, before the store is opened.
+     *
+     * @throws DataFolderException when the node {@link #hasLostLog}
+     */
+    public void prepareRaft() throws DataFolderException {
+        try {
+            makeRaftFolders();
+        } catch (IOException e) {
+            throw DataFolderException.of("the data folder " + root + " cannot be used", e);
+        }
+    }
+
+    private void makeRaftFolders() throws IOException, DataFolderException {
+        if (hasLostLog()) {
             throw refused(
                     "the data folder " + root
                             + " has lost its raft log, and with it what it has acknowledged; it must not"
@@ -378,7 +411,7 @@ public final class DataFolder implements AutoCloseable {
      * @throws IOException when it cannot be written; the folder then keeps the old one
      */
     public synchronized void update(NodeIdentity changed) throws IOException {
-        IdentityFile.write(root.resolve(IDENTITY), changed);
+        IdentityFile.writeBoth(root.resolve(IDENTITY), changed);
         identity = changed;
     }
 

@@ -1,6 +1,6 @@
 package io.trivet.server.folder;
 
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,9 +86,18 @@ public final class FolderContent {
         for (Path path : of(root)) {
             move(path, part);
         }
-        Path aside = free(root, ASIDE);
+        Path aside = freeAside(root);
         Disk.rename(part, aside);
         return aside;
+    }
+
+    /** A free name for a directory within a data directory that has what was moved aside. */
+    static Path freeAside(Path root) {
+        return free(root, ASIDE);
+    }
+
+    static boolean isAside(Path root, Path path) {
+        return root.equals(path.getParent()) && path.getFileName().toString().startsWith(ASIDE);
     }
 
     private static void move(Path path, Path folder) throws IOException {

@@ -1,13 +1,15 @@
 package io.trivet.server.log;
 
+import io.trivet.statemachine.disk.UncachedStream;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * A file of the log: records one after another, followed by zeros, which are written ahead. So a sync of records only
@@ -21,6 +23,7 @@ import java.util.List;
 final class Segment implements Closeable {
     private static final int ZEROS_AHEAD = 1 << 20;
     private static final int LONG_APPEND_BYTES = 16 << 10;
+    private static final int SCRUB_BYTES = 8 << 10;
 
     /** One page. Linux caches a longer write as one folio, all of which each later sync has to look at. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10);
@@ -29,7 +32,7 @@ final class Segment implements Closeable {
     private final int number;
     private final FileChannel file;
     private long size;
-    private int end;
+    private volatile int end;
 
     private Segment(Path path, int number, FileChannel file) throws IOException {
         this.path = path;
@@ -78,7 +81,7 @@ final class Segment implements Closeable {
      */
     SegmentRecovery recover(ByteBuffer bytes, SegmentRecovery.Visitor visitor) throws IOException {
         read(bytes.clear().limit((int) size), 0);
-        SegmentRecovery recovery = new SegmentRecovery(number, bytes, visitor);
+        SegmentRecovery recovery = new SegmentRecovery(number, bytes, 0, visitor);
         end = recovery.end();
         return recovery;
     }
@@ -149,14 +152,53 @@ final class Segment implements Closeable {
         throw damaged(position);
     }
 
-    IOException damaged(int position) {
-        return new IOException(path + " is damaged at byte " + position);
+    /**
+     * Reads all records from the disk, past the page cache.
+     *
+     * @param isSealed whether nothing more is appended; then the zeros after the records are read too
+     */
+    void scrub(boolean isSealed) throws IOException {
+        int limit = end;
+        byte[] buffer = new byte[SCRUB_BYTES];
+        try (InputStream in = UncachedStream.open(path)) {
+            for (int position = 0; position < limit; ) {
+                position += scrubRecord(in, position, buffer);
+            }
+            for (int bytes; isSealed && (bytes = in.read(buffer)) > 0; ) {
+                if (!SegmentRecovery.isZero(ByteBuffer.wrap(buffer), 0, bytes)) {
+                    throw damaged(limit);
+                }
+            }
+        }
+    }
+
+    /** Returns the record's size. */
+    private int scrubRecord(InputStream in, int position, byte[] buffer) throws IOException {
+        int read = in.readNBytes(buffer, 0, Header.BYTES);
+        Header header = Header.read(ByteBuffer.wrap(buffer, 0, read), 0, Header.location(number, position));
+        if (header == null) {
+            throw damaged(position);
+        }
+        CRC32C checksum = new CRC32C();
+        for (int left = header.length(); left > 0; left -= buffer.length) {
+            checksum.update(buffer, 0, in.readNBytes(buffer, 0, Math.min(left, buffer.length)));
+        }
+        if ((int) checksum.getValue() != header.dataChecksum()) {
+            throw damaged(position);
+        }
+        int bytes = Header.recordBytes(header.length());
+        in.readNBytes(buffer, 0, bytes - Header.BYTES - header.length());
+        return bytes;
+    }
+
+    DamagedLogException damaged(int position) {
+        return new DamagedLogException(path + " is damaged at byte " + position);
     }
 
     private void read(ByteBuffer into, long position) throws IOException {
         while (into.hasRemaining()) {
             if (file.read(into, position + into.position()) < 0) {
-                throw new EOFException(path + " ends at byte " + (position + into.position()));
+                throw new DamagedLogException(path + " ends at byte " + (position + into.position()));
             }
         }
         into.flip();

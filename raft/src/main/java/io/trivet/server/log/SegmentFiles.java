@@ -1,6 +1,6 @@
 package io.trivet.server.log;
 
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -51,7 +51,8 @@ final class SegmentFiles {
         return !file.endsWith(name(number(file)));
     }
 
-    private static List<Path> all(Path folder) throws IOException {
+    /** Also those that a gap separates from the newest. */
+    static List<Path> all(Path folder) throws IOException {
         return Disk.list(folder).stream()
                 .filter(SegmentFiles::isSegment)
                 .sorted(Comparator.comparingInt(SegmentFiles::number))

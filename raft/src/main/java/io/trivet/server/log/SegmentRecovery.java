@@ -22,8 +22,12 @@ final class SegmentRecovery {
     private final ByteBuffer bytes;
     private int end;
 
-    /** @param bytes the whole file, from 0 to the limit */
-    SegmentRecovery(int file, ByteBuffer bytes, Visitor visitor) throws IOException {
+    /**
+     * @param bytes the whole file, from 0 to the limit
+     * @param start the position of the first record
+     */
+    SegmentRecovery(int file, ByteBuffer bytes, int start, Visitor visitor) throws IOException {
+        this.end = start;
         this.file = file;
         this.bytes = bytes;
         for (Header header; (header = record(end)) != null; end += Header.recordBytes(header.length())) {
@@ -38,7 +42,7 @@ final class SegmentRecovery {
 
     /** Whether only zeros follow the last record. A new file may be empty. */
     boolean isClean() {
-        return bytes.limit() == 0 || (end < bytes.limit() && isZero(end, bytes.limit()));
+        return bytes.limit() == 0 || (end < bytes.limit() && isZero(bytes, end, bytes.limit()));
     }
 
     /**
@@ -59,7 +63,7 @@ final class SegmentRecovery {
         int to;
         for (int from = end; from < limit; from = to) {
             to = (int) Math.min(limit, (from / SECTOR + 1L) * SECTOR);
-            if (isZero(from, to)) {
+            if (isZero(bytes, from, to)) {
                 return true;
             }
         }
@@ -76,6 +80,20 @@ final class SegmentRecovery {
         return false;
     }
 
+    /**
+     * Goes on at the next complete record after the damage.
+     *
+     * @return null when there is none
+     */
+    @Nullable SegmentRecovery skipDamage(Visitor visitor) throws IOException {
+        for (int at = end + Integer.BYTES; at <= bytes.limit() - Header.BYTES; at += Integer.BYTES) {
+            if (bytes.getInt(at) != 0 && record(at) != null) {
+                return new SegmentRecovery(file, bytes, at, visitor);
+            }
+        }
+        return null;
+    }
+
     /** The header of the complete record at a position, or null when there is none. */
     private @Nullable Header record(int at) {
         Header header = Header.read(bytes, at, Header.location(file, at));
@@ -88,7 +106,7 @@ final class SegmentRecovery {
         return bytes.slice(at + Header.BYTES, header.length());
     }
 
-    private boolean isZero(int from, int to) {
+    static boolean isZero(ByteBuffer bytes, int from, int to) {
         for (int at = from; at < to; at++) {
             if (bytes.get(at) != 0) {
                 return false;

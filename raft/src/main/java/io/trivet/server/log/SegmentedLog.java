@@ -1,15 +1,18 @@
 package io.trivet.server.log;
 
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,13 +28,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Written by one thread at a time, read by any.
  */
-public final class SegmentedLog implements Closeable {
+public final class SegmentedLog implements RecordSource, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
     private static final int SEGMENT_BYTES = 8 << 20;
 
     // The log's own markers, which are records without data:
     /** The log starts again at this index. */
-    private static final int RESTART = 0;
+    static final int RESTART = 0;
     /** Everything before this index is discarded, and its files may be gone. */
     static final int DISCARDED = -1;
 
@@ -146,7 +149,11 @@ public final class SegmentedLog implements Closeable {
                 if (!isLast || !recovery.isTorn()) {
                     throw segment.damaged(recovery.end());
                 }
-                LOG.warn("{} ends with a write that a crash has torn; it was never acknowledged and is dropped", file);
+                if (writable) {
+                    LOG.warn(
+                            "{} ends with a write that a crash has torn; it was never acknowledged and is dropped",
+                            file);
+                }
             }
             if (isLast && writable) {
                 segment.rewrite(bytes);
@@ -157,14 +164,14 @@ public final class SegmentedLog implements Closeable {
     private void requireBeginning() throws IOException {
         if (positions.first() != begin
                 || (!segments.isEmpty() && begin == 1 && segments.get(0).number() > 1)) {
-            throw new IOException(folder + " lacks a file: what is there begins at index " + positions.first()
+            throw new DamagedLogException(folder + " lacks a file: what is there begins at index " + positions.first()
                     + ", the log at " + begin);
         }
     }
 
     private void requireNoGap(Path file, long index) throws IOException {
         if (!positions.isEmpty() && index > positions.last() + 1) {
-            throw new IOException(
+            throw new DamagedLogException(
                     file + " goes on at index " + index + ", but the log before it ends at " + positions.last());
         }
     }
@@ -282,6 +289,7 @@ public final class SegmentedLog implements Closeable {
      *
      * @throws IOException when it cannot be read, or is damaged
      */
+    @Override
     public byte @Nullable [] read(long index) throws IOException {
         lock.readLock().lock();
         try {
@@ -293,6 +301,51 @@ public final class SegmentedLog implements Closeable {
                     .read(Header.position(location));
         } finally {
             lock.readLock().unlock();
+        }
+    }
+
+    /** As {@link RecordSource#read}. Nothing is replaced while they are read. */
+    @Override
+    public List<byte[]> read(long from, int maxBytes) throws IOException {
+        lock.readLock().lock();
+        try {
+            return RecordSource.super.read(from, maxBytes);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Its files, with the size of their records. */
+    public Map<Path, Integer> files() {
+        return segments().stream().collect(Collectors.toMap(Segment::path, Segment::end));
+    }
+
+    private List<Segment> segments() {
+        lock.readLock().lock();
+        try {
+            return List.copyOf(segments);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /**
+     * Reads one of its {@link #files} from the disk, while records are appended. Does nothing if the log has deleted it.
+     *
+     * @throws DamagedLogException when it is damaged or missing
+     */
+    public void scrub(Path file) throws IOException {
+        List<Segment> all = segments();
+        for (int i = 0; i < all.size(); i++) {
+            try {
+                if (all.get(i).path().equals(file)) {
+                    all.get(i).scrub(i < all.size() - 1);
+                }
+            } catch (NoSuchFileException e) {
+                if (segments().contains(all.get(i))) {
+                    throw new DamagedLogException(file + " is missing");
+                }
+            }
         }
     }
 

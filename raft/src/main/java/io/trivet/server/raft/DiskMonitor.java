@@ -1,11 +1,11 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.Damage;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.statemachine.command.DamagedException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *   <li>when its log has not synced for an election timeout what a quorum has,
  *   <li>when its store has been in one call for two election timeouts, and another voter has applied more,
  *   <li>when its syncs have been slow for five seconds, and those of a quorum are ten times as fast,
- *   <li>when its data is damaged. Such a node exits, but not while the others need its vote.
+ *   <li>when its data is damaged. Such a node exits as soon as a sound voter can help it to repair itself, or the others do not need
+ *       its vote.
  * </ul>
  *
  * <p>Has a thread of its own, which never waits for the disk.
@@ -78,6 +79,7 @@ final class DiskMonitor {
     private final DiskHealth health;
     private final FatalErrorHandler fatal;
     private final Duration patience;
+    private final boolean repairs;
     private final Duration pause;
     private final Executor thread;
     private long triedAt;
@@ -89,6 +91,7 @@ final class DiskMonitor {
 
     /**
      * @param patience the election timeout
+     * @param repairs whether this node repairs itself at its next start
      * @param thread runs {@link #check}
      */
     DiskMonitor(
@@ -97,12 +100,14 @@ final class DiskMonitor {
             DiskHealth health,
             FatalErrorHandler fatal,
             Duration patience,
+            boolean repairs,
             Executor thread) {
         this.scheduler = scheduler;
         this.cluster = cluster;
         this.health = health;
         this.fatal = fatal;
         this.patience = patience;
+        this.repairs = repairs;
         this.pause = Collections.min(List.of(patience, LONGEST_PAUSE));
         this.thread = thread;
         this.quickAt = scheduler.nanoTime();
@@ -131,7 +136,7 @@ final class DiskMonitor {
 
     /** Returns whether anything was tried. */
     private boolean act(long now) {
-        DamagedException damage = health.damage();
+        Damage damage = health.damage();
         long heldUp = cluster.heldUpNanos();
         if (heldUp > patience.toNanos() && cluster.isLeader()) {
             cluster.handOver(null, Duration.ZERO); // the entries in flight wait for this disk
@@ -168,12 +173,15 @@ final class DiskMonitor {
         }
     }
 
-    private void leaveDamaged(Voters voters, DamagedException damage) {
+    private void leaveDamaged(Voters voters, Damage damage) {
         MemberView best = best(voters.sound());
         if (best != null && cluster.isLeader()) {
             cluster.handOver(best, patience);
+        } else if (repairs
+                && voters.sound().stream().anyMatch(voter -> voter.status().integrity() != null)) {
+            fatal.halt("this node's data is damaged; start it again, and it repairs itself: " + damage.detail(), null);
         } else if (voters.sound().size() >= voters.quorum()) {
-            fatal.halt("this node's data is damaged, so replace it: " + damage.getMessage(), damage);
+            fatal.halt("this node's data is damaged, so replace it: " + damage.detail(), null);
         }
     }
 

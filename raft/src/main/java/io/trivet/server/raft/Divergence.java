@@ -13,7 +13,7 @@ import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DivergedException;
+import io.trivet.server.folder.ForgottenException;
 import io.trivet.server.raft.election.ElectionTimers;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -68,7 +69,7 @@ final class JRaftGroup implements AutoCloseable {
         }
         long last = jraft.getLastLogIndex();
         if (last < applied) {
-            throw new IllegalStateException("the raft log ends at index " + last + ", but the store has applied index "
+            throw new ForgottenException("the raft log ends at index " + last + ", but the store has applied index "
                     + applied + "; the log has lost entries");
         }
     }

@@ -12,10 +12,11 @@ import io.trivet.statemachine.command.Command;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Has the leader ask its members for their status, and gives the answer to all that depend on it: the cluster's space
- * and level, the members' lag, and the snapshots. Runs on one thread, at its {@link #INTERVAL}.
+ * and level, the members' lag, the snapshots, and the checks. Runs on one thread, at its {@link #INTERVAL}.
  */
 final class MemberMonitor implements Runnable {
     static final Duration INTERVAL = Duration.ofMillis(500);
@@ -32,6 +33,7 @@ final class MemberMonitor implements Runnable {
     private final ClusterLevel level;
     private final LagMonitor lag;
     private final SnapshotSchedule snapshots;
+    private final Consumer<ClusterStatus> checks;
     private final RaftMetrics metrics;
     private final Executor thread;
     private long runs;
@@ -43,6 +45,7 @@ final class MemberMonitor implements Runnable {
             ClusterLevel level,
             LagMonitor lag,
             SnapshotSchedule snapshots,
+            Consumer<ClusterStatus> checks,
             RaftMetrics metrics,
             Executor thread) {
         this.context = context;
@@ -51,6 +54,7 @@ final class MemberMonitor implements Runnable {
         this.level = level;
         this.lag = lag;
         this.snapshots = snapshots;
+        this.checks = checks;
         this.metrics = metrics;
         this.thread = thread;
     }
@@ -72,6 +76,7 @@ final class MemberMonitor implements Runnable {
         CompletableFuture<ClusterStatus> answer = context.ask();
         if (isEstablished) {
             answer.thenAccept(this::updateSpaceAndLevel);
+            answer.thenAccept(checks);
         }
         if (runs % RUNS_FOR_LAG == 0) {
             answer.thenAcceptAsync(this::updateLag, thread);

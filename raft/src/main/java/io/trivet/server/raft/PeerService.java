@@ -14,6 +14,7 @@ import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -25,10 +26,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +51,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private final NodeConfig config;
     private final DataFolder folder;
     private final Set<String> foreignClusters = ConcurrentHashMap.newKeySet();
+    private final Map<PeerRequest.Kind, Function<byte[], CompletableFuture<PeerResponse>>> handlers =
+            new ConcurrentHashMap<>();
     private volatile String group = "";
     private volatile @Nullable Parts parts;
 
@@ -84,10 +90,25 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         this.folder = folder;
     }
 
-    /** From now on this node answers for a Raft group. */
-    void ready(String ofGroup, Parts started) {
+    /** This node belongs to a Raft group. */
+    void admitted(String ofGroup) {
         group = ofGroup;
+    }
+
+    /** From now on this node answers all requests of its group. */
+    void ready(Parts started) {
         parts = started;
+    }
+
+    /** Answers one kind of request from now on, also before the node is {@link #ready}. The handler must not block. */
+    void answer(PeerRequest.Kind kind, UnaryOperator<byte[]> handler) {
+        handlers.put(kind, body -> done(PeerResponse.ok(handler.apply(body))));
+    }
+
+    /** The same for the requests of members that repair themselves. */
+    void donate(Donor donor, Executor thread) {
+        Donor.KINDS.forEach(kind ->
+                handlers.put(kind, body -> CompletableFuture.supplyAsync(() -> donor.answer(kind, body), thread)));
     }
 
     @Override
@@ -95,7 +116,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         Parts started = parts;
         String clusterId = config.clusterId();
         boolean before = request.kind().isBeforeAdmission();
-        if (!before && started == null) {
+        Function<byte[], CompletableFuture<PeerResponse>> handler = handlers.get(request.kind());
+        if (!before && started == null && handler == null) {
             return starting();
         }
         if (!request.group().equals(before ? clusterId : group)) {
@@ -109,6 +131,9 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             return done(PeerResponse.refused("this node belongs to another cluster, " + clusterId));
         }
         try {
+            if (handler != null) {
+                return handler.apply(request.body());
+            }
             return started == null ? newcomer(request.kind()) : answer(started, request);
         } catch (IOException | StoreException e) {
             return done(PeerResponse.refused(String.valueOf(e.getMessage())));
@@ -153,6 +178,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                 parts.admin().observeFromHere(text(body), false, deadline).thenApply(PeerService::ok);
             case DEMOTE_MEMBER ->
                 parts.admin().observeFromHere(text(body), true, deadline).thenApply(PeerService::ok);
+            case MARKS, REPORT_FOR_REPAIR, READ_LOG, OFFER_SNAPSHOT -> starting(); // these have handlers
             case METRICS -> parts.reports().answer();
             case PRESENCE, REPORT_LOG, TAKE_OVER -> parts.takeovers().answer(request.kind(), body);
         };

@@ -18,7 +18,7 @@ import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.checkpoint.RestoredStore;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,8 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.check.CheckSchedule;
+import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
 import io.trivet.server.raft.membership.ClusterAdmin;
@@ -26,8 +28,9 @@ import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.repair.MarkExchange;
+import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.storage.AppliedFile;
-import io.trivet.server.raft.storage.DamageNote;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -47,7 +50,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.DamagedException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -102,6 +105,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
      *
      * @param folder its {@code raft} folder holds the log, the vote and the snapshots
      * @param store the data; from now on only this service's apply thread writes it
+     * @param position as {@link SelfRepair} has found it
      * @param version of this software, which other members see
      * @param fatal ends the process
      * @param waiting receives what the node is waiting for before it may join
@@ -117,6 +121,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             NodeConfig config,
             DataFolder folder,
             Store store,
+            Position position,
             String version,
             FatalErrorHandler fatal,
             Consumer<String> waiting,
@@ -126,7 +131,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             throws InterruptedException {
         Resources resources = new Resources(scheduler, config, folder, store, version, fatal, metrics, clients, tls);
         try {
-            return resources.start(waiting);
+            return resources.start(position, waiting);
         } catch (RuntimeException | InterruptedException e) {
             resources.close();
             throw e;
@@ -153,6 +158,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         private @Nullable JRaftGroup group;
         private @Nullable Elections elections;
         private @Nullable Takeovers takeovers;
+        private @Nullable Soundness soundness;
 
         Resources(
                 Scheduler scheduler,
@@ -183,9 +189,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     scheduler, config.limits(), folder.raft(), store, version, network.replication(), metrics);
         }
 
-        RaftService start(Consumer<String> waiting) throws InterruptedException {
+        RaftService start(Position position, Consumer<String> waiting) throws InterruptedException {
             recoverStore();
-            recallDamage();
             LogFork.complete(folder, store);
             network.listen();
             memberThread.execute(new ReachableCheck(config));
@@ -194,6 +199,12 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     JRaftOptions.groupId(config.clusterId(), members.formation().id());
             JRaftGlobals.prepareGroup(groupId);
             network.transport().admitted(groupId);
+            peers.admitted(groupId);
+            MarkExchange marks =
+                    new MarkExchange(scheduler, config, folder.raft(), members, store, network.transport(), position);
+            Soundness sound = new Soundness(scheduler, folder, store, storage, peers, marks);
+            soundness = sound;
+            marks.requireNothingForgotten();
             Takeovers succession = new Takeovers(scheduler, config, folder, members, network.transport(), fatal);
             takeovers = succession;
 
@@ -269,12 +280,18 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                 writes.stop();
             };
             succession.start(ownLog, leaveRaft);
+            Runnable isolate = () -> {
+                leaveRaft.run();
+                network.isolate();
+            };
+            ReplicaCheck check = sound.start(context, admin, isolate, fatal, metrics);
             DivergenceCheck divergence =
                     new Divergence(jraft, storage, appliedFile, store, folder, leaveRaft, fatal).check();
             RaftGuards guards = new RaftGuards(
                     divergence::accepts,
                     divergence::accepts,
                     storage.snapshots().offers()::maySend,
+                    marks::mayVoteFor,
                     storage::waitsForVote);
 
             // Only after the checks above may this node vote and acknowledge entries.
@@ -283,9 +300,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             network.takePartInRaft(
                     rpcThreads, begun, guards, members.formation().firstTerm());
             PeerReports reports = new PeerReports(context);
-            peers.ready(
-                    groupId,
-                    new PeerService.Parts(writes, reads, context, admin, succession, reports, folder.identity()));
+            peers.ready(new PeerService.Parts(writes, reads, context, admin, succession, reports, folder.identity()));
             begun.started();
             memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
             reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
@@ -306,7 +321,15 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
             timer.every(
                     MemberMonitor.INTERVAL,
-                    new MemberMonitor(context, sender, level, lag, snapshots, raftMetrics, timer));
+                    new MemberMonitor(
+                            context,
+                            sender,
+                            level,
+                            lag,
+                            snapshots,
+                            new CheckSchedule(scheduler, check, sender)::update,
+                            raftMetrics,
+                            timer));
             monitorDisk(context, admin);
             storage.space().start(storage.health()::damaged);
             ReplicatedLog log = new ClusterLog(scheduler, writes, reads, clock, storage);
@@ -333,26 +356,26 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             }
         }
 
-        private void recallDamage() {
-            DamageNote note = new DamageNote(folder);
-            try {
-                note.verify(storage.health()::damaged);
-            } catch (IOException e) {
-                throw new UncheckedIOException("the table files cannot be read: " + Disk.reason(e), e);
-            }
-            storage.health().whenDamaged(note::write);
-        }
-
         private void monitorDisk(RaftContext context, ClusterAdmin admin) {
             Duration timeout = config.raft().electionTimeout();
             MonitoredCluster cluster = new MonitoredCluster(context, admin, storage, timeout);
-            DiskMonitor monitor = new DiskMonitor(scheduler, cluster, storage.health(), fatal, timeout, diskThread);
+            DiskMonitor monitor = new DiskMonitor(
+                    scheduler,
+                    cluster,
+                    storage.health(),
+                    fatal,
+                    timeout,
+                    config.storage().repairs(),
+                    diskThread);
             diskThread.repeat(DiskMonitor.INTERVAL, monitor::check);
         }
 
         void close() {
             timer.close();
             diskThread.close();
+            if (soundness != null) {
+                soundness.close();
+            }
             if (elections != null) {
                 elections.close();
             }
@@ -411,7 +434,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         return resources.storage.health().hang();
     }
 
-    /** Says that a file of the store is damaged. The node exits as soon as the others are a quorum without it. */
+    /** Says that a file of the store is damaged. See {@link DiskMonitor} for when the node exits. */
     public void damaged(DamagedException found) {
         resources.storage.health().damaged(found);
     }

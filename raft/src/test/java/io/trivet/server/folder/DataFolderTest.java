@@ -2,6 +2,8 @@ package io.trivet.server.folder;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -136,7 +138,8 @@ class DataFolderTest {
 
         DataFolder.open(config).close();
 
-        assertTrue(IdentityFile.hasChecksum(file));
+        assertTrue(Files.readString(file).contains("crc32c"));
+        assertTrue(IdentityFile.hasCopy(file));
         assertEquals(identity, NodeIdentity.decode(Files.readAllBytes(file)));
     }
 
@@ -198,5 +201,28 @@ class DataFolderTest {
         Formation formation = new Formation("id", List.of(new Member("other", "its", "b:1", "b:2")), takeover);
         return new NodeIdentity(
                 config.nodeId(), config.clusterId(), "mine", NodeIdentity.EMPTY, State.MEMBER, formation);
+    }
+
+    @Test
+    void when_theIdentityIsDamagedOrGone_then_itsCopyCounts() throws Exception {
+        NodeIdentity member = member(null);
+        try (DataFolder data = DataFolder.open(config)) {
+            data.update(member);
+            assertNull(data.identityDamage());
+        }
+        Path file = root.resolve("node.json");
+        for (String content : new String[] {"{", "", null}) {
+            Files.delete(file);
+            if (content != null) {
+                Files.writeString(file, content);
+            }
+            try (DataFolder data = DataFolder.open(config)) {
+                assertEquals(member, data.identity());
+                assertNotNull(data.identityDamage());
+            }
+        }
+
+        Files.writeString(root.resolve("node.json.copy"), "{");
+        assertRefused("but no node.json");
     }
 }

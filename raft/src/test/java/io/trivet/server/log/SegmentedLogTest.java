@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Files;

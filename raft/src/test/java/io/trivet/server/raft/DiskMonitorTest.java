@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
@@ -27,7 +28,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     private final DiskHealth health = new DiskHealth(clock);
     private final List<String> done = new ArrayList<>();
     private final DiskMonitor monitor = new DiskMonitor(
-            clock, this, health, (message, cause) -> done.add("exit"), Duration.ofSeconds(1), Runnable::run);
+            clock, this, health, (message, cause) -> done.add("exit"), Duration.ofSeconds(1), true, Runnable::run);
     private List<MemberView> followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
     private boolean leads = true;
 
@@ -36,9 +37,29 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
         return new MemberView(new NodeConfig.Member(id, address, address), false, status(applied, syncTime), 0);
     }
 
+    private static MemberView donor(String id) {
+        MemberStatus status = new MemberStatus(
+                Role.FOLLOWER,
+                1,
+                "a",
+                10,
+                10,
+                0,
+                "",
+                1,
+                1,
+                "",
+                Loading.NONE,
+                Map.of(),
+                "",
+                QUICK,
+                new Integrity(Integrity.Check.NONE, false, null));
+        return new MemberView(follower(id, 10, QUICK).member(), false, status, 0);
+    }
+
     private static MemberStatus status(long applied, Duration syncTime) {
         return new MemberStatus(
-                Role.FOLLOWER, 1, "a", applied, applied, 0, "", 1, 1, "", Loading.NONE, Map.of(), "", syncTime);
+                Role.FOLLOWER, 1, "a", applied, applied, 0, "", 1, 1, "", Loading.NONE, Map.of(), "", syncTime, null);
     }
 
     @Override
@@ -128,7 +149,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     }
 
     @Test
-    void when_theDataIsDamaged_then_theNodeExitsOnlyWhenTheOthersAreAQuorum() {
+    void when_theDataIsDamagedAndNoMemberCanHelp_then_theNodeExitsOnlyWhenTheOthersAreAQuorum() {
         followers = List.of(follower("b", 10, QUICK));
         health.damaged(new DamagedException("a checksum differs", null));
         run(10, () -> {});
@@ -137,5 +158,18 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
         followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
         run(1, () -> {});
         assertEquals(List.of("to b", "exit"), done);
+    }
+
+    @Test
+    void when_theDataIsDamaged_then_theNodeExitsAsSoonAsOneVoterCanHelp() {
+        leads = false;
+        followers = List.of();
+        health.damaged(new DamagedException("a checksum differs", null));
+        run(10, () -> {});
+        assertEquals(List.of(), done);
+
+        followers = List.of(donor("b"));
+        run(1, () -> {});
+        assertEquals(List.of("exit"), done);
     }
 }

@@ -98,6 +98,7 @@ class MemberMonitorTest {
                 new ClusterLevel(clock, store, leadership, context::ask, proposer),
                 new LagMonitor(1, network.transport),
                 storage.schedule(context.jraft(), config.raft()),
+                found -> {},
                 new RaftMetrics(metrics),
                 forLag::add);
     }

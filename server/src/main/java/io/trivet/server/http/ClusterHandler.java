@@ -8,9 +8,11 @@ import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
+import io.trivet.server.http.monitor.IntegrityJson;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.service.ClusterService;
@@ -104,6 +106,15 @@ final class ClusterHandler {
             node.put("loaded_bytes", status.loading().loadedBytes())
                     .put("total_bytes", status.loading().totalBytes());
         }
+        Integrity integrity = status.integrity();
+        if (integrity != null) {
+            IntegrityJson.write(integrity, node);
+        }
+    }
+
+    CompletableFuture<Response> check(Request request) {
+        return cluster.check(request.timeout())
+                .thenApply(index -> Response.json(202, Map.of(), Json.object().put("index", index)));
     }
 
     CompletableFuture<Response> addMember(Request request) {

@@ -176,6 +176,7 @@ final class Routes {
                 write("PUT", MEMBER, Rule.OPERATE, node::changeMember),
                 write("DELETE", MEMBER, Rule.OPERATE, node::removeMember),
                 action("POST", "/v1/cluster/leader", Rule.OPERATE, node::transfer),
+                action("POST", "/v1/cluster/check", Rule.OPERATE, node::check),
                 read(TAKEOVER, Rule.OPERATE_ALONE, takeover::plan),
                 action("POST", TAKEOVER, Rule.OPERATE_ALONE, takeover::takeOver).query(),
                 read("/v1/load", Rule.OPERATE, load::get),

@@ -110,6 +110,28 @@ final class AlertRules {
                     ZERO,
                     "Snapshots fail",
                     "{{ $labels.instance }} cannot save Raft snapshots, so its log grows"),
+            new AlertRule(
+                    "TrivetDataDamaged",
+                    CRITICAL,
+                    Quantities.DAMAGED.is(1),
+                    ofMinutes(1),
+                    "A node is damaged",
+                    "{{ $labels.instance }} has found damage in its data, and has not repaired it yet"),
+            new AlertRule(
+                    "TrivetReplicasDiffer",
+                    CRITICAL,
+                    Quantities.DIFFERS.is(1),
+                    ZERO,
+                    "Replicas differ",
+                    "The data of {{ $labels.instance }} differs from that of another member, and nothing proves which is right"),
+            // Lasts over a weekend.
+            new AlertRule(
+                    "TrivetNodeRepaired",
+                    WARNING,
+                    Quantities.REPAIR_AGE.below(ofDays(3).toSeconds()),
+                    ZERO,
+                    "A node has repaired itself",
+                    "{{ $labels.instance }} found damage ({{ $labels.damage }}), and repaired it {{ $value | humanizeDuration }} ago"),
             // A new cluster has the rule's patience to make its first backup.
             new AlertRule(
                     "TrivetBackupMissing",

@@ -4,6 +4,7 @@ import io.trivet.server.metrics.Selector;
 import io.trivet.server.monitor.Measure.Kind;
 import io.trivet.server.monitor.Quantity.Sample;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,21 @@ final class Quantities {
             "trivet_space_short",
             Observation::answers,
             (now, member) -> member.status().shortage().isEmpty() ? 0 : 1);
+
+    static final Quantity DAMAGED = Quantity.ofMembers(
+            "trivet_data_damaged",
+            member -> true,
+            (now, member) -> member.status().isDamaged() ? 1 : 0);
+
+    static final Quantity DIFFERS = Quantity.ofMembers(
+            "trivet_check_differs",
+            member -> true,
+            (now, member) -> member.status().check().verdict() == Integrity.Verdict.DIFFERENT ? 1 : 0);
+
+    static final Quantity REPAIR_AGE = new Quantity(
+            "time() - trivet_repair_last_timestamp_seconds",
+            List.of(),
+            (now, history) -> now.status().members().stream().flatMap(member -> repairAge(now, member)));
 
     private static final Measure LAST_BACKUP = Measure.gauge("trivet.backup.last.timestamp.seconds");
 
@@ -93,6 +109,18 @@ final class Quantities {
                         .filter(Double::isFinite)
                         .max()
                         .orElse(Double.NaN);
+    }
+
+    private static Stream<Sample> repairAge(Observation now, MemberView member) {
+        return Stream.ofNullable(member.status().integrity())
+                .flatMap(integrity -> Stream.ofNullable(integrity.lastRepair()))
+                .map(repair -> new Sample(
+                        Map.of(
+                                Quantity.MEMBER,
+                                member.member().id(),
+                                "damage",
+                                repair.damage().kind().apiName()),
+                        (double) Duration.between(repair.repaired(), now.time()).toSeconds()));
     }
 
     private static Measure certificateExpiry(String listener) {

@@ -14,7 +14,10 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.time.Duration;
 import java.util.List;
@@ -138,6 +141,13 @@ public final class ClusterService {
     /** Removes a member for ever, and completes when it does not vote any more. */
     public CompletableFuture<Void> removeMember(String id, Duration timeout) {
         return onWorker(cluster.removeMember(id, Deadline.after(timeout, scheduler)));
+    }
+
+    /** Has every member read its files and compare its replica now. Completes with the log index of that check, when it has begun. */
+    public CompletableFuture<Long> check(Duration timeout) {
+        return onWorker(log.propose(
+                        new Write(new Command.Check(true)), Deadline.after(timeout, scheduler), Runnable::run))
+                .thenApply(outcome -> ((Outcome.Checked) outcome).index());
     }
 
     /** How the cluster was formed, perhaps by a takeover. */

@@ -14,12 +14,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.Settings;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Repair;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.History.Figures;
 import io.trivet.server.monitor.History.Point;
 import io.trivet.server.raft.MemberReports;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
@@ -99,6 +102,8 @@ class MonitorTest {
             }
         }
 
+        Integrity integrity;
+
         MemberView view() {
             Role role = id.equals(leader) ? Role.LEADER : Role.FOLLOWER;
             Map<String, Duration> behind = level == Level.NEWEST ? Map.of(id, Duration.ZERO) : Map.of();
@@ -121,7 +126,8 @@ class MonitorTest {
                                     Loading.NONE,
                                     behind,
                                     "",
-                                    Duration.ZERO),
+                                    Duration.ZERO,
+                                    integrity),
                     lag);
         }
 
@@ -335,6 +341,10 @@ class MonitorTest {
         a.gauge("trivet.tls.certificate.expiry.timestamp.seconds", (double) now().getEpochSecond(), "listener", "http");
         b.lag = 200_000;
         b.shortage = "its disk is full";
+        b.integrity = new Integrity(
+                new Integrity.Check(1, false, false, Loading.NONE, "d", false, Integrity.Verdict.DIFFERENT),
+                true,
+                new Repair(new Damage(Damage.Kind.LOG, "a bit", now()), now(), "did it", ""));
         b.gauge("trivet.audit.failing", 1);
         b.gauge("trivet.disk.free.bytes", 1 << 30);
         b.gauge("trivet.store.writes.stopped", 1);

@@ -37,7 +37,9 @@ enum Sabotage {
     ANY_TOKEN(AnyToken.class, "io.trivet.statemachine.Locking", named("isHeld")),
     FORGETFUL_NODES(ReadsWithoutBarrier.class, "io.trivet.server.service.KeyValueService", named("ownWrites")),
     UNRENEWED_LEASES(UnrenewedLeases.class, "io.trivet.statemachine.storage.ClusterTime", named("renewed")),
-    DEPARTED_HOLDERS(DepartedHolders.class, "io.trivet.server.service.LockService", named("releaseUnwanted"));
+    DEPARTED_HOLDERS(DepartedHolders.class, "io.trivet.server.service.LockService", named("releaseUnwanted")),
+    VOTES_TOO_EARLY(VotesTooEarly.class, "io.trivet.server.raft.repair.RepairPlan", named("silentVoters")),
+    DIFFERENT_REPLICA(DifferentReplica.class, "io.trivet.statemachine.ApplyBatch", named("put"));
 
     private final Class<?> advice;
     private final String target;

@@ -3,8 +3,9 @@ package io.trivet.statemachine.checkpoint;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.UncachedStream;
 import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -93,12 +94,26 @@ public record CheckpointManifest(
          * @throws DamagedException when anything differs
          */
         public void verify(Path file) throws IOException {
+            verify(file, false);
+        }
+
+        /** The same, but past the page cache. */
+        public void scrub(Path file) throws IOException {
+            verify(file, true);
+        }
+
+        private void verify(Path file, boolean isUncached) throws IOException {
             long size = Files.size(file);
             if (size != bytes) {
                 throw new DamagedException(
                         "the checkpoint's file " + file + " has " + size + " bytes instead of " + bytes, null);
-            } else if (!CheckpointManifest.sha256(file).equals(sha256)) {
+            } else if (!(isUncached
+                            ? CheckpointManifest.sha256(UncachedStream.open(file))
+                            : CheckpointManifest.sha256(file))
+                    .equals(sha256)) {
                 throw new DamagedException("the checkpoint's file " + file + " is damaged: its SHA-256 differs", null);
+            } else if (isUncached && ImmutableFiles.isOne(file)) {
+                ImmutableFiles.scrub(file);
             } else if (ImmutableFiles.isOne(Path.of(name))) {
                 ImmutableFiles.verify(file, name);
             }
@@ -265,10 +280,15 @@ public record CheckpointManifest(
     }
 
     static String sha256(Path file) throws IOException {
-        MessageDigest digest = Sha256.digest();
         // Unlike the stream of Files, this one ends when the thread is interrupted: a stop does not wait for a large
         // file.
-        try (InputStream in = new DigestInputStream(Channels.newInputStream(FileChannel.open(file)), digest)) {
+        return sha256(Channels.newInputStream(FileChannel.open(file)));
+    }
+
+    /** Closes the stream. */
+    private static String sha256(InputStream file) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        try (InputStream in = new DigestInputStream(file, digest)) {
             in.transferTo(OutputStream.nullOutputStream());
         }
         return HexFormat.of().formatHex(digest.digest());

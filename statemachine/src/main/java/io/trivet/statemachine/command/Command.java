@@ -697,4 +697,33 @@ public sealed interface Command {
             return false; // it is written by itself, and the index of the entry becomes that of the membership
         }
     }
+
+    /**
+     * Has each replica compute the digest of its content right after this entry, and compare it with the others. Changes no record and
+     * takes no revision.
+     *
+     * @param scrubs whether each one also reads all its files at once, as an operator has asked
+     */
+    record Check(boolean scrubs) implements Command {
+        static final int KIND = 32;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).bool(scrubs);
+        }
+
+        static Check read(ByteReader in) {
+            return new Check(in.bool());
+        }
+
+        @Override
+        public int level() {
+            return Level.SIXTH_RELEASE;
+        }
+
+        @Override
+        public boolean sharesEntry() {
+            return false; // the index of the entry names the digest
+        }
+    }
 }

@@ -8,7 +8,7 @@ import java.util.List;
  * reads; golden-bytes tests pin it. Equal proposals have equal bytes. Stateless.
  */
 public final class ProposalCodec {
-    /** The version of all entries in a cluster of level 5 to 7, and of entries with a command that needs one of these. */
+    /** The version of all entries in a cluster of level 5 or higher, and of entries with a command that needs one of these. */
     private static final int THIRD_RELEASE = 6;
 
     /** The newest version: older builds ask to be upgraded. */
@@ -174,6 +174,7 @@ public final class ProposalCodec {
             case Command.ChangeMembers.KIND_WITH_OBSERVERS -> Command.ChangeMembers.readWithObservers(in);
             case Command.RaiseLevel.KIND -> Command.RaiseLevel.read(in);
             case Command.TakeOver.KIND -> Command.TakeOver.read(in);
+            case Command.Check.KIND -> Command.Check.read(in);
             default -> throw in.malformed("a command of kind " + kind);
         };
     }

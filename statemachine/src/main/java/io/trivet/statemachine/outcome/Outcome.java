@@ -167,6 +167,14 @@ public sealed interface Outcome {
     record LevelRaised(long revision, int level) implements Outcome {}
 
     /**
+     * The replicas have begun a check.
+     *
+     * @param revision the store's revision, unchanged
+     * @param index that of the check's log entry
+     */
+    record Checked(long revision, long index) implements Outcome {}
+
+    /**
      * The leader did not let the command into the log, as a member has no disk space for more data. No replica sees this.
      *
      * @param revision the leader's revision

@@ -1,6 +1,7 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.disk.UncachedStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -63,6 +65,13 @@ final class BlobFile {
         try (FileChannel channel = FileChannel.open(file);
                 InputStream in = new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES)) {
             new BlobFile(file, in).read(channel.size() - FOOTER_BYTES, keys);
+        }
+    }
+
+    /** Compares all checksums as the disk has them. */
+    static void scrub(Path file) throws IOException {
+        try (InputStream in = UncachedStream.open(file)) {
+            new BlobFile(file, in).read(Files.size(file) - FOOTER_BYTES, key -> {});
         }
     }
 

@@ -5,6 +5,7 @@ import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.RecentPuts.Put;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -143,8 +144,18 @@ public final class Database implements RowSource, AutoCloseable {
             refuseUnknownFamilies(folder);
             return new Database(folder, options, mode);
         } catch (RocksDBException e) {
-            throw failed("open the store in " + folder, e);
+            StoreException failure = failed("open the store in " + folder, e);
+            throw isIncomplete(e) ? new DamagedException(String.valueOf(failure.getMessage()), e) : failure;
         }
+    }
+
+    /** Whether a file or a family is missing or unreadable. A full disk, a lock or a permission is no damage. */
+    private static boolean isIncomplete(RocksDBException e) {
+        Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
+        return code == Status.Code.InvalidArgument
+                || code == Status.Code.NotFound
+                || String.valueOf(e.getMessage()).contains("No such file or directory")
+                || Disk.isUnreadable(e);
     }
 
     private static void refuseUnknownFamilies(Path folder) throws RocksDBException {

@@ -1,6 +1,10 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database.Family;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -94,6 +98,35 @@ public final class DatabaseFiles {
                     .toList();
         } catch (RocksDBException e) {
             throw Database.failed("ask RocksDB for its blob files", e);
+        }
+    }
+
+    /** The table files and blob files that the database consists of now. One that is still being written is not among them. */
+    public List<Path> immutable() {
+        database.checkOpen();
+        try {
+            return rocks.getLiveFiles(false).files.stream()
+                    .map(name -> Path.of(database.folder().toString(), name))
+                    .filter(ImmutableFiles::isOne)
+                    .toList();
+        } catch (RocksDBException e) {
+            throw Database.failed("ask RocksDB for its files", e);
+        }
+    }
+
+    /**
+     * Reads one of these files from the disk. Does nothing if a compaction has replaced it.
+     *
+     * @throws DamagedException when it is damaged or missing
+     */
+    public void scrub(Path file) {
+        try {
+            ImmutableFiles.scrub(file);
+        } catch (StoreException e) {
+            boolean isMissing = Files.notExists(file); // first: RocksDB deletes a file after it has left the list
+            if (immutable().contains(file)) {
+                throw isMissing ? new DamagedException("the store lacks its file " + file.getFileName(), e) : e;
+            }
         }
     }
 

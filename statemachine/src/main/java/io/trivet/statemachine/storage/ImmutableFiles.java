@@ -2,6 +2,7 @@ package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ public final class ImmutableFiles {
      * Reads a file, and compares the checksum that RocksDB wrote with each block or value. A digest that was computed later would cover
      * any damage before it.
      *
-     * @throws DamagedException when one differs
+     * @throws DamagedException when one differs, or the disk has a bad sector there
      * @throws StoreException when the file cannot be read
      */
     public static void verify(Path file) {
@@ -35,28 +36,48 @@ public final class ImmutableFiles {
 
     /** The same for a file that does not have its own name yet. */
     public static void verify(Path file, String name) {
-        if (!name.endsWith(BlobFile.SUFFIX)) {
-            verifyTable(file);
-            return;
-        }
+        verify(file, name, false);
+    }
+
+    /** The same, but past the page cache; see {@link UncachedStream}. */
+    public static void scrub(Path file) {
+        verify(file, file.getFileName().toString(), true);
+    }
+
+    private static void verify(Path file, String name, boolean isUncached) {
         try {
-            BlobFile.read(file, key -> {});
+            if (!name.endsWith(BlobFile.SUFFIX)) {
+                verifyTable(file, isUncached);
+            } else if (isUncached) {
+                BlobFile.scrub(file);
+            } else {
+                BlobFile.read(file, key -> {});
+            }
         } catch (IOException e) {
-            throw new StoreException("cannot read " + file + ": " + Disk.reason(e), e);
+            throw unread(file, e);
         }
     }
 
-    private static void verifyTable(Path file) {
-        try (Options options = new Options();
+    private static void verifyTable(Path file, boolean isUncached) {
+        try (Options options = new Options().setUseDirectReads(isUncached);
                 SstFileReader reader = new SstFileReader(options)) {
             reader.open(file.toString());
             reader.verifyChecksum();
         } catch (RocksDBException e) {
-            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError) {
-                throw new StoreException("cannot read " + file + ": " + e.getMessage(), e);
+            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
+                throw new DamagedException(
+                        "the table file " + file.getFileName() + " is damaged: " + e.getMessage(), e);
+            } else if (!isUncached || Disk.isUnreadable(e)) {
+                throw unread(file, e);
             }
-            throw new DamagedException("the table file " + file.getFileName() + " is damaged: " + e.getMessage(), e);
+            verifyTable(file, false); // the file system may not allow O_DIRECT
         }
+    }
+
+    private static StoreException unread(Path file, Exception e) {
+        String message =
+                "cannot read " + file + ": " + (e instanceof IOException io ? Disk.reason(io) : e.getMessage());
+        return Disk.isUnreadable(e) ? new DamagedException(message, e) : new StoreException(message, e);
     }
 
     /**

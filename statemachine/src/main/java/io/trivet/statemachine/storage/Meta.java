@@ -1,5 +1,6 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.NewerFormatException;
@@ -125,7 +126,7 @@ public final class Meta {
 
     private static byte[] present(byte @Nullable [] row) {
         if (row == null) {
-            throw new StoreException("the store has lost a row that every store has");
+            throw new DamagedException("the store has lost a row that every store has", null);
         }
         return row;
     }

@@ -11,7 +11,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.trivet.server.cli.options;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetClientBuilder;
+import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Transport;
@@ -10,7 +11,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -150,6 +152,16 @@ public final class Endpoints {
                 .withoutTimeoutParameter());
         answer.whenComplete((given, failure) -> transport.close());
         return answer;
+    }
+
+    /** As {@link #connect()}, but asks the node of a status first, and then the other members. */
+    public TrivetClient connectToMembers(ClusterStatus status) {
+        URI first = status.node();
+        Stream<URI> members =
+                status.members().stream().map(member -> URI.create(first.getScheme() + "://" + member.http()));
+        return client(Stream.concat(Stream.of(first), members).distinct().toList())
+                .timeout(ELECTION)
+                .build();
     }
 
     private TrivetClientBuilder client(List<URI> nodes) {

@@ -10,7 +10,7 @@ import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.config.ConfigException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

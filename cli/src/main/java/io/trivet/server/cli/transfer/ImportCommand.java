@@ -7,7 +7,7 @@ import io.trivet.server.ExitCode;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.records.Text;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

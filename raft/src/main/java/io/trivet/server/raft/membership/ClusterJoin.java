@@ -12,7 +12,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

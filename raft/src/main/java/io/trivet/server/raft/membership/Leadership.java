@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ public final class Leadership {
     private final LeaderConnection connection;
     private final LongConsumer leaderless;
     private final List<Runnable> successionListeners = new CopyOnWriteArrayList<>();
+    private volatile ObjLongConsumer<PeerId> followed = (leader, inTerm) -> {};
     private volatile long endedTerm;
     /** Why there is no leader, or was none before the last; empty before the first. */
     private String loss = "";
@@ -90,6 +92,11 @@ public final class Leadership {
         successionListeners.add(listener);
     }
 
+    /** @param listener receives each other leader, with its term; must not block */
+    public void onFollowing(ObjLongConsumer<PeerId> listener) {
+        followed = listener;
+    }
+
     public void started(long newTerm) {
         term = Math.max(term, newTerm);
         leadingTerm = newTerm;
@@ -134,6 +141,9 @@ public final class Leadership {
     public void following(@Nullable PeerId leader, long newTerm) {
         term = Math.max(term, newTerm);
         LOG.info("{} follows {} in term {}", self, name(leader), newTerm);
+        if (leader != null) {
+            followed.accept(leader, newTerm);
+        }
         successionListeners.forEach(Runnable::run);
     }
 

@@ -1,6 +1,8 @@
 package io.trivet.server.raft.membership;
 
 import com.alipay.sofa.jraft.Node;
+import io.trivet.server.folder.Repair;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -8,6 +10,8 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** This node's status, as it reports it to other members. Thread-safe; does not block. */
 public final class OwnStatus implements OwnCondition {
@@ -20,6 +24,8 @@ public final class OwnStatus implements OwnCondition {
     private final boolean holdsLevel;
     private final RaftStorage storage;
     private final TimeBehind behind;
+    private volatile Supplier<Integrity.Check> check = () -> Integrity.Check.NONE;
+    private volatile @Nullable Repair lastRepair;
 
     /**
      * @param founder whether this node was one of those that formed the cluster
@@ -62,6 +68,12 @@ public final class OwnStatus implements OwnCondition {
         return store.level();
     }
 
+    /** @param repaired the last repair of this node; null without one */
+    public void tell(Supplier<Integrity.Check> checked, @Nullable Repair repaired) {
+        check = checked;
+        lastRepair = repaired;
+    }
+
     public MemberStatus get() {
         return status(behind.known());
     }
@@ -88,7 +100,8 @@ public final class OwnStatus implements OwnCondition {
                 storage.loading(),
                 known,
                 storage.health().fault(),
-                storage.health().syncTime());
+                storage.health().syncTime(),
+                new Integrity(check.get(), storage.health().damage() != null, lastRepair));
     }
 
     private Role role() {

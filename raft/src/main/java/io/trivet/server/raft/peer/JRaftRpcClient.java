@@ -137,6 +137,13 @@ final class JRaftRpcClient implements RpcClient {
             if (isAccepted && first != null && first.hasData()) { // a heartbeat may name no entry
                 acceptedIn.merge(endpoint, first.getTerm(), Math::max);
             }
+            if (isAccepted && request instanceof AppendEntriesRequest sent && sent.getEntriesCount() > 0) {
+                Objects.requireNonNull(source)
+                        .acknowledged(
+                                new PeerId(endpoint, 0),
+                                sent.getTerm(),
+                                sent.getPrevLogIndex() + sent.getEntriesCount());
+            }
             // For any other answer, JRaft may read much of its log to let a member catch up, or wait for the node's
             // lock.
             boolean quick = few && isAccepted;

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.peer;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
@@ -27,6 +28,9 @@ public final class MemberNetwork implements AutoCloseable {
 
         /** An entry that this node's log has synced; null for any other. */
         @Nullable LogEntry entry(long index);
+
+        /** A member has synced this leader's entries up to an index. Must not block. */
+        default void acknowledged(PeerId member, long term, long index) {}
     }
 
     /** JRaft may block one for each candidate, as it waits for its lock and its log. */
@@ -85,12 +89,19 @@ public final class MemberNetwork implements AutoCloseable {
      * @param firstTerm that of the formation's first entry
      */
     public void takePartInRaft(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
-        server.takePartInRaft(executor, new VoteRequestProcessor(voteThreads, rules, firstTerm), guards, termThread);
+        server.takePartInRaft(
+                executor, new VoteRequestProcessor(voteThreads, rules, guards, firstTerm), guards, termThread);
     }
 
     /** From now on this node neither votes nor acknowledges entries, also if {@link #takePartInRaft} comes later. */
     public void leaveRaft() {
         server.leaveRaft();
+    }
+
+    /** As {@link #leaveRaft}, and this node asks for no vote and sends no entry any more. */
+    public void isolate() {
+        leaveRaft();
+        replication.close();
     }
 
     /** The connection over which this node hears its leader. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param behind how far it is behind in time, by node id; a leader adds the others. Unknown figures are missing
  * @param fault that its disk hangs, or its data is damaged; empty otherwise
  * @param syncTime the median time of its log's last syncs; zero when that is not known
+ * @param integrity null for a build before 0.6.0, which can neither repair itself nor help another
  */
 public record MemberStatus(
         Role role,
@@ -37,7 +38,8 @@ public record MemberStatus(
         Loading loading,
         Map<String, Duration> behind,
         String fault,
-        Duration syncTime) {
+        Duration syncTime,
+        @Nullable Integrity integrity) {
 
     /** Of a member that receives no snapshot, and tells nothing of its disk or of how far it is behind. */
     public MemberStatus(
@@ -65,7 +67,8 @@ public record MemberStatus(
                 Loading.NONE,
                 Map.of(),
                 "",
-                Duration.ZERO);
+                Duration.ZERO,
+                null);
     }
 
     /**
@@ -94,7 +97,43 @@ public record MemberStatus(
                         loading,
                         behind,
                         fault,
-                        syncTime);
+                        syncTime,
+                        integrity);
+    }
+
+    /** Whether it has found damage that is not repaired yet. */
+    public boolean isDamaged() {
+        return integrity != null && integrity.isDamaged();
+    }
+
+    /** Whether it is damaged, or differs from another replica while no quorum has its digest. */
+    public boolean isSuspect() {
+        return isDamaged() || check().verdict() == Integrity.Verdict.DIFFERENT;
+    }
+
+    /** {@link Integrity.Check#NONE} also for a member that tells nothing of it. */
+    public Integrity.Check check() {
+        return integrity == null ? Integrity.Check.NONE : integrity.check();
+    }
+
+    /** Of a node that repairs itself. It takes no part in Raft, so it counts as unreachable. */
+    public static MemberStatus inRepair(String fault, Loading loading) {
+        return new MemberStatus(
+                Role.UNREACHABLE,
+                0,
+                null,
+                0,
+                0,
+                0,
+                "",
+                0,
+                0,
+                "",
+                loading,
+                Map.of(),
+                fault,
+                Duration.ZERO,
+                new Integrity(Integrity.Check.NONE, true, null));
     }
 
     /** The status of a member that did not answer. */

@@ -99,6 +99,10 @@ public final class PeerCodec {
             }
             out.writeUTF(status.fault());
             out.writeLong(status.syncTime().toNanos());
+            Integrity integrity = status.integrity();
+            if (integrity != null) {
+                integrity.write(out);
+            }
         });
     }
 
@@ -121,7 +125,8 @@ public final class PeerCodec {
                 in.available() == 0 ? Loading.NONE : new Loading(in.readLong(), in.readLong()),
                 readBehind(in),
                 in.available() == 0 ? "" : in.readUTF(),
-                in.available() == 0 ? Duration.ZERO : Duration.ofNanos(in.readLong()));
+                in.available() == 0 ? Duration.ZERO : Duration.ofNanos(in.readLong()),
+                in.available() == 0 ? null : Integrity.read(in));
     }
 
     /** Builds up to 0.4.0 leave it out. */
@@ -243,7 +248,7 @@ public final class PeerCodec {
         return in;
     }
 
-    private static <E extends Enum<E>> E pick(Class<E> type, String name) throws IOException {
+    static <E extends Enum<E>> E pick(Class<E> type, String name) throws IOException {
         try {
             return Enum.valueOf(type, name);
         } catch (IllegalArgumentException e) {

@@ -15,6 +15,11 @@ public final class PeerIds {
         return new PeerId(raft.host().indexOf(':') < 0 ? raft.host() : "[" + raft.host() + "]", raft.port());
     }
 
+    /** The reverse of {@link #of}. */
+    public static Address address(PeerId member) {
+        return new Address(host(member.getEndpoint()), member.getPort());
+    }
+
     /** The host of a member, without brackets. */
     static String host(Endpoint member) {
         String host = member.getIp();

@@ -45,7 +45,15 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         /** Go on in the formation in the body, unless you have followed another one; return your presence. */
         TAKE_OVER,
         /** Return your metrics and your load, for the sender's monitor; only for members of level 7. */
-        METRICS;
+        METRICS,
+        /** Take the marks in the body, and return yours. Builds before 0.6.0 refuse this and the next three. */
+        MARKS,
+        /** Report what you have for the repair of the instance in the body. */
+        REPORT_FOR_REPAIR,
+        /** Return records of your log, from the index in the body on. */
+        READ_LOG,
+        /** Let the sender copy your newest snapshot, and return its URI. */
+        OFFER_SNAPSHOT;
 
         /** Whether nodes send this also when they are not part of the same formation. */
         public boolean isBeforeAdmission() {

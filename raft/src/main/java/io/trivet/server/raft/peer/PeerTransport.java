@@ -2,6 +2,7 @@ package io.trivet.server.raft.peer;
 
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
@@ -15,6 +16,7 @@ import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.UnsentException;
 import io.trivet.statemachine.command.Level;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -131,8 +133,7 @@ public final class PeerTransport {
      * which must not be blocked.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
-        Peer peer =
-                members.computeIfAbsent(to, member -> new Peer(connections.to(member.host(), member.port(), () -> {})));
+        Peer peer = peer(to);
         if (peer.connection.isOpen()) {
             return send(peer, kind, body, deadline);
         }
@@ -141,6 +142,24 @@ public final class PeerTransport {
                     FailureException.unavailable(Cause.OVERLOADED, "too many requests wait for a connection to " + to));
         }
         return send(peer, kind, body, deadline).whenComplete((answer, failure) -> unconnected.release());
+    }
+
+    private Peer peer(Address at) {
+        return members.computeIfAbsent(at, member -> new Peer(connections.to(member.host(), member.port(), () -> {})));
+    }
+
+    /** Asks for a part of a snapshot as JRaft does, for a node whose Raft does not run. */
+    public CompletableFuture<com.google.protobuf.Message> getFile(
+            Address from, GetFileRequest request, Duration timeout) {
+        CompletableFuture<Message> answer = new CompletableFuture<>();
+        peer(from).connection.ask(MessageCodec.encode(request), timeout, (message, failure) -> {
+            if (message == null) {
+                answer.completeExceptionally(Objects.requireNonNull(failure));
+            } else {
+                answer.complete(message);
+            }
+        });
+        return answer.thenApply(message -> (com.google.protobuf.Message) MessageCodec.decodeAnswer(message));
     }
 
     private CompletableFuture<PeerResponse> send(Peer peer, PeerRequest.Kind kind, byte[] body, Deadline deadline) {

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.peer;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
@@ -14,12 +15,14 @@ import java.util.function.Predicate;
  * @param entries whether the leader's entries, or its heartbeat, agree with what this node has applied
  * @param snapshots the same for the leader's snapshot
  * @param files whether a file of this node's snapshot may be sent; may read all of it
+ * @param votes whether this node may vote for a candidate; may wait for that one
  * @param waitsForDisk whether JRaft may wait for the disk with a message of this term; never blocks
  */
 public record RaftGuards(
         Predicate<AppendEntriesRequest> entries,
         Predicate<InstallSnapshotRequest> snapshots,
         Predicate<GetFileRequest> files,
+        Predicate<PeerId> votes,
         LongPredicate waitsForDisk) {
 
     /** JRaft's response to a message that it has not got. The sender tries again later. */

@@ -3,6 +3,7 @@ package io.trivet.server.raft.peer;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeLog;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -25,18 +26,22 @@ import java.util.concurrent.Executor;
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private final PreVoteRules rules;
+    private final RaftGuards guards;
     private final long firstTerm;
 
     /** @param firstTerm that of the formation's first entry */
-    VoteRequestProcessor(Executor executor, PreVoteRules rules, long firstTerm) {
+    VoteRequestProcessor(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
         super(executor);
         this.rules = rules;
+        this.guards = guards;
         this.firstTerm = firstTerm;
     }
 
     @Override
     public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
-        if (firstTerm > 0 && request.getLastLogTerm() <= firstTerm) {
+        PeerId candidate = new PeerId();
+        if ((firstTerm > 0 && request.getLastLogTerm() <= firstTerm)
+                || (candidate.parse(request.getServerId()) && !guards.votes().test(candidate))) {
             return RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
         }
         Message answer = super.processRequest0(node, request, done);

@@ -3,7 +3,7 @@ package io.trivet.server.raft.storage;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -44,12 +44,38 @@ public final class AppliedFile implements AutoCloseable {
 
     /** @param raft a node's {@code raft} directory; nothing is opened yet */
     public AppliedFile(Scheduler scheduler, Path raft) {
-        this.path = raft.resolve("meta").resolve("applied");
+        this.path = in(raft);
         this.syncer = scheduler.timer("trivet-applied");
     }
 
     /** The entry in the file; index 0 when there is none. */
     public LogId read() throws IOException {
+        return readFile(path);
+    }
+
+    /** The same for a node that does not run. */
+    public static LogId read(Path raft) throws IOException {
+        return readFile(in(raft));
+    }
+
+    /** Makes the file for a node that does not run. */
+    public static void write(Path raft, LogId entry) throws IOException {
+        Disk.replace(
+                in(raft),
+                encode(entry.getIndex(), entry.getTerm(), ByteBuffer.allocate(BYTES))
+                        .array());
+    }
+
+    private static Path in(Path raft) {
+        return raft.resolve("meta").resolve("applied");
+    }
+
+    private static ByteBuffer encode(long index, long term, ByteBuffer into) {
+        into.clear().putLong(index).putLong(term);
+        return into.putInt(checksum(into)).flip();
+    }
+
+    private static LogId readFile(Path path) throws IOException {
         ByteBuffer found = ByteBuffer.wrap(Disk.exists(path) ? Files.readAllBytes(path) : new byte[0]);
         return found.limit() == BYTES && found.getInt(SUMMED_BYTES) == checksum(found)
                 ? new LogId(found.getLong(), found.getLong())
@@ -65,11 +91,9 @@ public final class AppliedFile implements AutoCloseable {
     /** Notes an entry that is committed, and that this node's log has synced. */
     public void write(long entryIndex, long term) {
         index = entryIndex;
-        bytes.clear().putLong(entryIndex).putLong(term);
-        bytes.putInt(checksum(bytes)).flip();
         try {
             FileChannel open = open();
-            open.write(bytes, 0);
+            open.write(encode(entryIndex, term, bytes), 0);
             if (isSyncDue.compareAndSet(false, true)) {
                 syncer.after(SYNC_DELAY_NANOS, () -> sync(open));
             }

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.Damage;
 import io.trivet.statemachine.command.DamagedException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -29,9 +30,9 @@ public final class DiskHealth {
     private final Stopwatch apply;
     private final AtomicLongArray syncNanos = new AtomicLongArray(SYNCS);
     private final AtomicLong syncs = new AtomicLong();
-    private final AtomicReference<@Nullable DamagedException> damage = new AtomicReference<>();
+    private final AtomicReference<@Nullable Damage> damage = new AtomicReference<>();
 
-    private volatile Consumer<DamagedException> listener = found -> {};
+    private volatile Consumer<Damage> listener = found -> {};
 
     public DiskHealth(Scheduler scheduler) {
         log = new Stopwatch(scheduler);
@@ -72,25 +73,28 @@ public final class DiskHealth {
         return Duration.ofNanos(last[SYNCS / 2]);
     }
 
-    /** A file of the store or of a snapshot is damaged. It was found before any request needed it. */
+    /** A file of the store is damaged. */
     public void damaged(DamagedException found) {
+        damaged(Damage.of(Damage.Kind.STORE, found.getMessage()));
+    }
+
+    /** A file is damaged. It was found before any request needed it. */
+    public void damaged(Damage found) {
         if (damage.get() == null) {
             listener.accept(found); // before the node may exit for it
         }
         if (damage.compareAndSet(null, found)) {
-            LOG.error(
-                    "this node's data is damaged, and it exits as soon as the others are a quorum without it: {}",
-                    found.getMessage());
+            LOG.error("this node's data is damaged: {}", found.detail());
         }
     }
 
     /** @param noted runs on the thread that finds the first damage, which has just read the disk */
-    public void whenDamaged(Consumer<DamagedException> noted) {
+    public void whenDamaged(Consumer<Damage> noted) {
         listener = noted;
     }
 
     /** The first that was found; null without any. */
-    public @Nullable DamagedException damage() {
+    public @Nullable Damage damage() {
         return damage.get();
     }
 
@@ -110,6 +114,7 @@ public final class DiskHealth {
     /** As {@link #hang}, or else the damage. */
     public String fault() {
         String hang = hang();
-        return hang.isEmpty() && damage() != null ? "its data is damaged, and it has to be replaced" : hang;
+        Damage found = damage();
+        return hang.isEmpty() && found != null ? "its data is damaged: " + found.detail() : hang;
     }
 }

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.raft.peer.Loading;
-import io.trivet.statemachine.Store;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +41,12 @@ final class DownloadGate {
     }
 
     private final Space space;
-    private final Store store;
+    private final LongSupplier appliedIndex;
     private volatile Refusal last = Refusal.NONE;
 
-    DownloadGate(Space space, Store store) {
+    DownloadGate(Space space, LongSupplier appliedIndex) {
         this.space = space;
-        this.store = store;
+        this.appliedIndex = appliedIndex;
     }
 
     /**
@@ -67,13 +67,13 @@ final class DownloadGate {
         if (!waited) {
             LOG.warn("this node waits for space: {}", shortage);
         }
-        last = new Refusal(shortage, loading, store.appliedIndex());
+        last = new Refusal(shortage, loading, appliedIndex.getAsLong());
         throw new NoSpaceException(shortage);
     }
 
     /** {@link Refusal#NONE} unless a download waits for space. */
     Refusal refusal() {
         Refusal known = last;
-        return known.appliedIndex() == store.appliedIndex() ? known : Refusal.NONE;
+        return known.appliedIndex() == appliedIndex.getAsLong() ? known : Refusal.NONE;
     }
 }

@@ -10,10 +10,12 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -120,7 +122,7 @@ public final class JRaftLogStorage implements LogStorage {
         return new ConfigurationEntry(entry.getId(), new Configuration(entry.getPeers(), entry.getLearners()), old);
     }
 
-    private SegmentedLog log() {
+    SegmentedLog log() {
         if (log == null) {
             throw new IllegalStateException("the log is not open");
         }
@@ -258,6 +260,9 @@ public final class JRaftLogStorage implements LogStorage {
             return decode(log().read(index));
         } catch (IOException e) {
             LOG.error("cannot read index {} of the raft log: {}", index, Disk.reason(e));
+            if (e instanceof DamagedLogException || Disk.isUnreadable(e)) {
+                health.damaged(Damage.of(Damage.Kind.LOG, "the raft log cannot be read: " + Disk.reason(e)));
+            }
             return null;
         }
     }

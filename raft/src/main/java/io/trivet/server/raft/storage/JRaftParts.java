@@ -2,6 +2,7 @@ package io.trivet.server.raft.storage;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
@@ -36,6 +37,9 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     private final AtomicLong term = new AtomicLong();
     private final CommitIndexAdvancer commitIndexAdvancer = new CommitIndexAdvancer();
     private volatile @Nullable JRaftLogStorage log;
+    private volatile RaftStorage.Acknowledgements acknowledgements = (member, inTerm, index) -> {};
+    private volatile @Nullable RaftMeta meta;
+    private volatile @Nullable SnapshotFolders folders;
 
     /**
      * @param connections to other members; null for a node that contacts no others
@@ -71,7 +75,8 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new RaftMeta(uri, term, health.vote(), this::isNew);
+        meta = new RaftMeta(uri, term, health.vote(), this::isNew);
+        return meta;
     }
 
     /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
@@ -85,7 +90,8 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new SnapshotFolders(scheduler, options, partial, snapshots, closer);
+        folders = new SnapshotFolders(scheduler, options, partial, snapshots, closer);
+        return folders;
     }
 
     @Override
@@ -98,9 +104,28 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
         return log().getEntry(index);
     }
 
+    @Override
+    public void acknowledged(PeerId member, long inTerm, long index) {
+        acknowledgements.acknowledged(member, inTerm, index);
+    }
+
+    void listen(RaftStorage.Acknowledgements listener) {
+        acknowledgements = listener;
+    }
+
     /** The node's current term; see {@link RaftMeta}. */
     long term() {
         return term.get();
+    }
+
+    boolean hasVoted() {
+        RaftMeta opened = meta;
+        return opened != null && opened.hasVoted();
+    }
+
+    /** The snapshots, once JRaft has opened them. */
+    SnapshotFolders snapshotFolders() {
+        return Objects.requireNonNull(folders);
     }
 
     /** The log, once JRaft has opened it. */

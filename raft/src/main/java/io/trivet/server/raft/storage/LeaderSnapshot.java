@@ -13,7 +13,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 
 /**
  * The snapshot that the leader offers, which is read part by part. After the leader has closed it, it
@@ -43,22 +44,33 @@ final class LeaderSnapshot {
         void arrived(long bytes) throws IOException;
     }
 
+    /** Sends a request to the member that offers the snapshot. */
+    @FunctionalInterface
+    interface Sender {
+        Future<? extends Message> send(GetFileRequest request, int timeoutMillis);
+    }
+
     private final Scheduler scheduler;
-    private final RaftClientService members;
-    private final Endpoint leader;
+    private final Sender sender;
     private final long readerId;
     private int partBytes = SMALLEST_PART;
     private long latency = Long.MAX_VALUE;
 
     /** @param uri as the leader sends it, such as {@code remote://10.0.0.1:7001/42} */
-    LeaderSnapshot(Scheduler scheduler, String uri, RaftClientService members) {
+    LeaderSnapshot(Scheduler scheduler, String uri, Sender sender) {
+        this.scheduler = scheduler;
+        this.sender = sender;
+        this.readerId = Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1));
+    }
+
+    /** The same through JRaft's client, at the address in the URI. */
+    static LeaderSnapshot of(Scheduler scheduler, String uri, RaftClientService members) {
         int host = Snapshot.REMOTE_SNAPSHOT_URI_SCHEME.length();
         int port = uri.lastIndexOf(':') + 1;
-        int id = uri.lastIndexOf('/') + 1;
-        this.scheduler = scheduler;
-        this.members = members;
-        this.leader = new Endpoint(uri.substring(host, port - 1), Integer.parseInt(uri.substring(port, id - 1)));
-        this.readerId = Long.parseLong(uri.substring(id));
+        Endpoint leader = new Endpoint(
+                uri.substring(host, port - 1), Integer.parseInt(uri.substring(port, uri.lastIndexOf('/'))));
+        return new LeaderSnapshot(
+                scheduler, uri, (request, timeout) -> members.getFile(leader, request, timeout, null));
     }
 
     /** What JRaft has to know of the snapshot. */
@@ -122,8 +134,7 @@ final class LeaderSnapshot {
                 .setReadPartly(true)
                 .build();
         try {
-            Message answer =
-                    members.getFile(leader, request, TIMEOUT_MILLIS, null).get();
+            Message answer = sender.send(request, TIMEOUT_MILLIS).get();
             if (answer instanceof GetFileResponse part) {
                 return part;
             }

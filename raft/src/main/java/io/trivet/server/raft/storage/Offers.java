@@ -2,6 +2,7 @@ package io.trivet.server.raft.storage;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import io.trivet.server.folder.Damage;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
@@ -47,7 +48,7 @@ public final class Offers {
             verify(snapshot, request.getFilename());
             return true;
         } catch (DamagedException e) {
-            health.damaged(e);
+            health.damaged(Damage.of(Damage.Kind.SNAPSHOT, e.getMessage()));
         } catch (IOException | StoreException e) {
             if (byReaderId.containsKey(request.getReaderId())) { // otherwise it was deleted meanwhile
                 LOG.error("cannot send the snapshot in {}: {}", snapshot.getPath(), e.getMessage());

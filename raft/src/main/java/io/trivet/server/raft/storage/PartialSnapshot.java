@@ -2,13 +2,14 @@ package io.trivet.server.raft.storage;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.CopyMarker;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +170,7 @@ final class PartialSnapshot {
      * as soon as it has this one, and does not sync this subfolder.
      */
     void moveTo(Path checkpoint, CheckpointManifest manifest) throws IOException {
+        CopyMarker.add(Disk.parent(folder), manifest.index());
         Disk.makeFolders(checkpoint);
         for (Part part : manifest.parts()) {
             Files.move(file(part), checkpoint.resolve(part.name()));

@@ -7,11 +7,14 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.UncachedStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The term and the vote on disk. The file is JRaft's, followed by a checksum: releases up to 0.5.0 read no further, and leave the
- * checksum out when they write it. The term is also in memory, where it can be read without JRaft's lock.
+ * The term and the vote on disk. The file is JRaft's, followed by a checksum, and by a second copy of both in another block. Releases up to
+ * 0.5.0 read only JRaft's part, and write no more. The term is also in memory, where it can be read without JRaft's lock.
  *
  * <p>Before a node votes in a term, for itself or another, it stores that term here. So as long as the term in memory
  * is the old one, the node has not voted in a later one. JRaft calls this with its lock.
@@ -33,12 +36,14 @@ public final class RaftMeta implements RaftMetaStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftMeta.class);
     private static final String FILE = "raft_meta";
+    private static final int SECOND_COPY = 4 << 10;
     private static final byte[] TYPE = "jraft.StablePBMeta".getBytes(StandardCharsets.US_ASCII);
 
     private final Path file;
     private final AtomicLong term;
     private final Stopwatch writing;
     private final BooleanSupplier isNew;
+    private volatile boolean hasVoted;
     private PeerId votedFor = PeerId.emptyPeer();
     private Consumer<RaftException> failed = failure -> {};
 
@@ -55,12 +60,82 @@ public final class RaftMeta implements RaftMetaStorage {
     }
 
     /**
+     * What the file says.
+     *
+     * @param candidate as JRaft names a peer
+     * @param damage what is wrong with the file, although one copy is sound; null when nothing is
+     */
+    public record Vote(
+            long term, String candidate, @Nullable String damage) {}
+
+    /**
      * Sets the term of a node that does not run, and has not voted in that term. On disk when this returns.
      *
      * @param folder a node's {@code raft/meta}
      */
     public static void write(Path folder, long term) throws IOException {
-        Disk.replace(folder.resolve(FILE), encode(term, PeerId.emptyPeer().toString()));
+        write(folder, term, PeerId.emptyPeer().toString());
+    }
+
+    /** The same with a vote. */
+    public static void write(Path folder, long term, String candidate) throws IOException {
+        Disk.replace(folder.resolve(FILE), encodeBoth(term, candidate));
+    }
+
+    /**
+     * Reads the file from the disk.
+     *
+     * @param folder a node's {@code raft/meta}
+     * @return null when there is no file
+     * @throws DamagedException when both copies are damaged
+     */
+    public static @Nullable Vote read(Path folder) throws IOException {
+        byte[] bytes;
+        try {
+            bytes = UncachedStream.readAll(folder.resolve(FILE));
+        } catch (NoSuchFileException e) {
+            return null;
+        } catch (IOException e) {
+            if (Disk.isUnreadable(e)) {
+                throw new DamagedException("raft/meta/raft_meta cannot be read: " + Disk.reason(e), e);
+            }
+            throw e;
+        }
+        Vote vote = decode(bytes, 0);
+        vote = vote == null ? decode(bytes, SECOND_COPY) : vote;
+        if (vote == null) {
+            throw new DamagedException("raft/meta/raft_meta is damaged; the node has forgotten its vote", null);
+        }
+        return vote;
+    }
+
+    /** The copy at a position must be exactly what its content encodes to; null otherwise. */
+    private static @Nullable Vote decode(byte[] bytes, int at) {
+        StablePBMeta meta;
+        try {
+            int start = at + TYPE.length + 2 * Integer.BYTES;
+            int length = ByteBuffer.wrap(bytes).getInt(start - Integer.BYTES);
+            meta = StablePBMeta.parseFrom(ByteBuffer.wrap(bytes, start, length));
+        } catch (IOException | IndexOutOfBoundsException e) {
+            return null;
+        }
+        byte[] one = encode(meta.getTerm(), meta.getVotedfor());
+        boolean isOfEarlierRelease = Arrays.equals(bytes, Arrays.copyOf(one, one.length - Integer.BYTES));
+        if (isOfEarlierRelease || Arrays.equals(bytes, encodeBoth(meta.getTerm(), meta.getVotedfor()))) {
+            return new PeerId().parse(meta.getVotedfor()) ? new Vote(meta.getTerm(), meta.getVotedfor(), null) : null;
+        }
+        return Arrays.equals(bytes, at, Math.min(bytes.length, at + one.length), one, 0, one.length)
+                ? new Vote(
+                        meta.getTerm(), meta.getVotedfor(), "one of the two copies in raft/meta/raft_meta is damaged")
+                : null;
+    }
+
+    private static byte[] encodeBoth(long term, String votedFor) {
+        byte[] one = encode(term, votedFor);
+        return ByteBuffer.allocate(SECOND_COPY + one.length)
+                .put(one)
+                .put(SECOND_COPY, one)
+                .array();
     }
 
     private static byte[] encode(long term, String votedFor) {
@@ -81,8 +156,9 @@ public final class RaftMeta implements RaftMetaStorage {
     public boolean init(RaftMetaStorageOptions options) {
         failed = options.getNode()::onError;
         try {
-            if (Disk.exists(file)) {
-                load(Files.readAllBytes(file));
+            Vote vote = read(Disk.parent(file));
+            if (vote != null) {
+                load(vote);
             } else if (!isNew.getAsBoolean()) {
                 throw new IllegalStateException("raft/meta/raft_meta is gone; the node has forgotten its vote");
             }
@@ -92,39 +168,27 @@ public final class RaftMeta implements RaftMetaStorage {
         }
     }
 
-    /** The file must be exactly what its content encodes to, with the checksum or without. */
-    private void load(byte[] bytes) {
-        StablePBMeta meta;
-        try {
-            int start = TYPE.length + 2 * Integer.BYTES;
-            int length = ByteBuffer.wrap(bytes).getInt(start - Integer.BYTES);
-            meta = StablePBMeta.parseFrom(ByteBuffer.wrap(bytes, start, length));
-        } catch (IOException | IndexOutOfBoundsException e) {
-            throw damaged(e);
-        }
-        byte[] expected = encode(meta.getTerm(), meta.getVotedfor());
-        boolean isOld = Arrays.equals(bytes, Arrays.copyOf(expected, expected.length - Integer.BYTES));
+    private void load(Vote vote) throws IOException {
         votedFor = new PeerId();
-        if (!(isOld || Arrays.equals(bytes, expected)) || !votedFor.parse(meta.getVotedfor())) {
-            throw damaged(null);
+        votedFor.parse(vote.candidate());
+        term.set(vote.term());
+        if (vote.damage() == null && Files.size(file) < SECOND_COPY) {
+            addChecksum(vote);
         }
-        term.set(meta.getTerm());
-        if (isOld) {
-            addChecksum(expected);
-        }
-    }
-
-    private static IllegalStateException damaged(@Nullable Throwable cause) {
-        return new IllegalStateException("raft/meta/raft_meta is damaged; the node has forgotten its vote", cause);
     }
 
     /** For the file of an earlier release. A node starts without it on a full disk. */
-    private void addChecksum(byte[] content) {
+    private void addChecksum(Vote vote) {
         try {
-            Disk.replace(file, content);
+            Disk.replace(file, encodeBoth(vote.term(), vote.candidate()));
         } catch (IOException e) {
             LOG.warn("cannot add a checksum to {}: {}", file, Disk.reason(e));
         }
+    }
+
+    /** Whether this node has voted since its start, for itself or another. Any thread. */
+    boolean hasVoted() {
+        return hasVoted;
     }
 
     @Override
@@ -152,8 +216,11 @@ public final class RaftMeta implements RaftMetaStorage {
         writing.start();
         term.set(newTerm);
         votedFor = candidate;
+        if (!candidate.isEmpty()) {
+            hasVoted = true;
+        }
         try {
-            Disk.replace(file, encode(newTerm, candidate.toString()));
+            Disk.replace(file, encodeBoth(newTerm, candidate.toString()));
             return true;
         } catch (IOException e) {
             LOG.error("cannot write {}: {}", file, Disk.reason(e));

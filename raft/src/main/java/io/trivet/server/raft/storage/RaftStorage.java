@@ -3,14 +3,18 @@ package io.trivet.server.raft.storage;
 import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.CommitIndex;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.statemachine.Store;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +53,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
         this.snapshots = snapshots;
         Path snapshotFolder = folder.resolve("snapshot");
         this.space = new StorageSpace(scheduler, limits, store, snapshotFolder, new LogDisk.OfFolder(folder));
-        this.gate = new DownloadGate(space::downloadShortage, store);
+        this.gate = new DownloadGate(space::downloadShortage, store::appliedIndex);
         this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(snapshotFolder), gate);
         this.parts = new JRaftParts(
                 scheduler, connections, metrics, health, partial, snapshots, space.reclaimer(), store, snapshotFolder);
@@ -94,6 +98,17 @@ public final class RaftStorage implements LogState, AutoCloseable {
         parts.commitIndexAdvancer().started(index::raise);
     }
 
+    /** Learns what the followers have synced, while this node leads. */
+    @FunctionalInterface
+    public interface Acknowledgements {
+        /** As {@link io.trivet.server.raft.peer.MemberNetwork.ConnectionSource#acknowledged}. */
+        void acknowledged(PeerId member, long term, long index);
+    }
+
+    public void listen(Acknowledgements listener) {
+        parts.listen(listener);
+    }
+
     /** Decides when the running node takes snapshots. */
     public SnapshotSchedule schedule(Node jraft, NodeConfig.Raft config) {
         return new SnapshotSchedule(scheduler, jraft, store, snapshots, this, space, config);
@@ -106,6 +121,23 @@ public final class RaftStorage implements LogState, AutoCloseable {
     /** The log, once JRaft has opened it. */
     public LogStorage log() {
         return parts.log();
+    }
+
+    /** The files of the log, to be read only. */
+    public SegmentedLog logFiles() {
+        return parts.log().log();
+    }
+
+    /** Whether this node has voted since its start, for itself or another. */
+    public boolean hasVoted() {
+        return parts.hasVoted();
+    }
+
+    /** Lets a member copy the newest snapshot for a minute. Returns its URI, as a leader sends it; null without a snapshot. */
+    public @Nullable String offerSnapshot() throws IOException {
+        try (SnapshotReader newest = parts.snapshotFolders().open()) {
+            return newest == null ? null : newest.generateURIForCopy();
+        }
     }
 
     /** See {@link JRaftLogStorage#awaitSynced}. */

@@ -7,6 +7,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.trivet.statemachine.command.DamagedException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A checksum for what JRaft says of a snapshot: its last entry and its voters. With a wrong index, a node would skip entries. It is a field
@@ -35,10 +36,14 @@ final class SnapshotChecksum {
 
     /** @throws DamagedException when the snapshot has a checksum, and that differs */
     static void verify(SnapshotReader snapshot) {
-        SnapshotMeta meta = snapshot.load();
+        verify(snapshot.load(), Path.of(snapshot.getPath()));
+    }
+
+    /** @param snapshot its directory, for the message */
+    static void verify(@Nullable SnapshotMeta meta, Path snapshot) {
         if (meta != null && !meta.getUnknownFields().asMap().isEmpty() && !meta.equals(addTo(meta))) {
             throw new DamagedException(
-                    "the file " + Path.of(snapshot.getPath(), Snapshot.JRAFT_SNAPSHOT_META_FILE)
+                    "the file " + snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE)
                             + " is damaged: its checksum differs",
                     null);
         }

@@ -11,7 +11,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.DamagedException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -87,7 +87,7 @@ final class SnapshotFolders extends LocalSnapshotStorage {
 
     @Override
     public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
-        LeaderSnapshot leader = new LeaderSnapshot(scheduler, uri, options.getRaftClientService());
+        LeaderSnapshot leader = LeaderSnapshot.of(scheduler, uri, options.getRaftClientService());
         SnapshotDownload download = new SnapshotDownload(scheduler, leader, partial, this);
         download.start();
         return download;

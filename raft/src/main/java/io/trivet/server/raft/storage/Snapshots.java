@@ -5,13 +5,14 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.Damage;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -234,6 +235,9 @@ public final class Snapshots {
             }
             return manifest;
         } catch (StoreException e) {
+            if (e instanceof DamagedException) {
+                health.damaged(Damage.of(Damage.Kind.SNAPSHOT, e.getMessage()));
+            }
             throw new StoreException("it is damaged on this node's disk: " + e.getMessage(), e);
         }
     }

@@ -121,6 +121,10 @@ public final class StorageSpace implements AutoCloseable {
 
     /** How much has to stay free beside a store of some size. */
     private long reserveBeside(long storeBytes) {
+        return reserveBeside(storeBytes, limits, disk);
+    }
+
+    private static long reserveBeside(long storeBytes, Limits limits, LogDisk disk) {
         long configured = Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK);
         return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MOST_FOR_COMPACTION));
     }
@@ -167,12 +171,17 @@ public final class StorageSpace implements AutoCloseable {
      * @param files how many are missing
      */
     String downloadShortage(Loading loading, int files) {
+        return downloadShortage(loading, files, store.figures().tableBytes(), limits, disk, inodes.last());
+    }
+
+    /** The same for a node whose store is not open. */
+    static String downloadShortage(
+            Loading loading, int files, long storeBytes, Limits limits, LogDisk disk, Inodes counted) {
         long bytes = loading.totalBytes() - loading.loadedBytes();
-        long storeBytes = Math.max(store.figures().tableBytes(), loading.totalBytes());
-        long free = freeBytes();
-        long kept = Math.max(reserveBeside(storeBytes), DownloadFolder.START_BYTES);
+        long free = disk.freeBytes();
+        long kept = Math.max(
+                reserveBeside(Math.max(storeBytes, loading.totalBytes()), limits, disk), DownloadFolder.START_BYTES);
         long needed = kept + kept / MARGIN;
-        Inodes counted = inodes.last();
         if (free - bytes < needed) {
             return "the leader's snapshot needs " + mebibytes(bytes + (1 << 20) - 1) + " more, but its disk has "
                     + mebibytes(free)

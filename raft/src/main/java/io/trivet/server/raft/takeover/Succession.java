@@ -8,7 +8,7 @@ import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

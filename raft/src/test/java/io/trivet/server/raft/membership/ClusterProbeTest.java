@@ -101,7 +101,7 @@ class ClusterProbeTest {
     }
 
     private static MemberStatus telling(Role role, Map<String, Duration> behind) {
-        return new MemberStatus(role, 3, "a", 1, 1, 0, "test", 2, 1, "", Loading.NONE, behind, "", Duration.ZERO);
+        return new MemberStatus(role, 3, "a", 1, 1, 0, "test", 2, 1, "", Loading.NONE, behind, "", Duration.ZERO, null);
     }
 
     private static ClusterStatus combine(MemberStatus... statuses) {

@@ -54,7 +54,8 @@ class ClusterSpaceTest implements OwnCondition {
                 new Loading(0, 100),
                 Map.of(),
                 "",
-                Duration.ZERO);
+                Duration.ZERO,
+                null);
         assertEquals("", look());
     }
 

@@ -115,7 +115,8 @@ class TimeBehindTest {
                         Loading.NONE,
                         own,
                         "",
-                        Duration.ZERO));
+                        Duration.ZERO,
+                        null));
     }
 
     private long millis(String member) {

@@ -54,7 +54,7 @@ class MemberNetworkTest {
             network.takePartInRaft(
                     never -> {},
                     new NoLeader(),
-                    new RaftGuards(any -> true, any -> true, any -> true, term -> false),
+                    new RaftGuards(any -> true, any -> true, any -> true, any -> true, term -> false),
                     0);
             ask(address, PingRequest.newBuilder().setSendTimestamp(1).build());
             ask(

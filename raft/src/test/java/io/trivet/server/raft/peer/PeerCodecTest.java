@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.Repair;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -85,7 +88,15 @@ class PeerCodecTest {
                 new Loading(5, 7),
                 Map.of("node1", Duration.ofMillis(1234), "node2", Duration.ZERO),
                 "its disk hangs",
-                Duration.ofMillis(3));
+                Duration.ofMillis(3),
+                new Integrity(
+                        new Integrity.Check(7, true, false, new Loading(1, 2), "ab", true, Integrity.Verdict.EQUAL),
+                        true,
+                        new Repair(
+                                new Damage(Damage.Kind.LOG, "a bit", Instant.ofEpochMilli(5)),
+                                Instant.ofEpochMilli(9),
+                                "did it",
+                                "aside-1")));
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,8 +11,10 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.statemachine.command.DamagedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,16 +75,33 @@ class RaftMetaTest {
     }
 
     @Test
-    void when_anyBitOfTheFileIsFlipped_then_itIsRefused() throws Exception {
+    void when_aBitOfTheFileIsFlipped_then_thatIsNoticedAndTheVoteIsKept() throws Exception {
         open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
         Path file = folder.resolve("raft_meta");
         byte[] right = Files.readAllBytes(file);
 
-        for (int bit = 0; bit < right.length * Byte.SIZE; bit++) {
+        for (int bit = 0; bit < right.length * Byte.SIZE; bit += bit < 500 || bit > 32_700 ? 1 : 101) {
             byte[] wrong = right.clone();
             wrong[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             Files.write(file, wrong);
-            assertThrows(IllegalStateException.class, () -> open(new AtomicLong()), "bit " + bit);
+            RaftMeta.Vote vote = RaftMeta.read(folder);
+            assertEquals(7, vote.term(), "bit " + bit);
+            assertEquals(CANDIDATE.toString(), vote.candidate(), "bit " + bit);
+            assertNotNull(vote.damage(), "bit " + bit);
+        }
+    }
+
+    @Test
+    void when_bothCopiesAreDamaged_then_theVoteIsLost() throws Exception {
+        open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
+        Path file = folder.resolve("raft_meta");
+        byte[] wrong = Files.readAllBytes(file);
+        wrong[27] ^= 1;
+        wrong[4096 + 27] ^= 1;
+
+        for (byte[] content : List.of(wrong, new byte[wrong.length], new byte[0])) {
+            Files.write(file, content);
+            assertThrows(DamagedException.class, () -> open(new AtomicLong()));
         }
     }
 
@@ -103,6 +123,6 @@ class RaftMetaTest {
 
         assertEquals(8, upgraded.getTerm());
         assertEquals(CANDIDATE, upgraded.getVotedFor());
-        assertEquals(withoutChecksum + Integer.BYTES, Files.size(folder.resolve("raft_meta")));
+        assertEquals(4096 + withoutChecksum + Integer.BYTES, Files.size(folder.resolve("raft_meta")));
     }
 }

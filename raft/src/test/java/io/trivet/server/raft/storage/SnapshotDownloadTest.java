@@ -31,7 +31,7 @@ import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.lang.reflect.Proxy;
@@ -84,7 +84,7 @@ class SnapshotDownloadTest {
                 Store.open(folder.resolve("followers-store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         gate = new DownloadGate(
                 (loading, files) -> loading.totalBytes() - loading.loadedBytes() > freeBytes ? "full" : "",
-                followersStore);
+                followersStore::appliedIndex);
     }
 
     @AfterEach
@@ -262,7 +262,7 @@ class SnapshotDownloadTest {
             assertEquals(RaftError.ECANCELED, copy(snapshot).getRaftError());
 
             assertTrue(sent < Files.size(table), () -> sent + " bytes were sent");
-            assertTrue(leader.health.damage().getMessage().contains(table.toString()));
+            assertTrue(leader.health.damage().detail().contains(table.toString()));
         }
     }
 

@@ -154,7 +154,8 @@ class SnapshotScheduleTest {
                 new Loading(0, 100),
                 Map.of(),
                 "",
-                Duration.ZERO));
+                Duration.ZERO,
+                null));
         assertEquals(0, run());
         update(new MemberStatus(
                 Role.FOLLOWER,
@@ -170,7 +171,8 @@ class SnapshotScheduleTest {
                 new Loading(0, 100),
                 Map.of(),
                 "",
-                Duration.ZERO));
+                Duration.ZERO,
+                null));
         assertEquals(1, run());
     }
 

@@ -8,7 +8,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

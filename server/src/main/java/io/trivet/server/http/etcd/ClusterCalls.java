@@ -113,7 +113,7 @@ final class ClusterCalls {
         return CompletableFuture.completedFuture(answer.build());
     }
 
-    /** Alarms begin and end with the lack of disk space. So to end one succeeds without effect, and to begin one is refused. */
+    /** Alarms begin and end with the lack of disk space, or with damage. So to end one succeeds without effect, and to begin one is refused. */
     private CompletableFuture<AlarmResponse> alarms(Request request, AlarmRequest asked) {
         if (asked.getAction() == AlarmAction.ACTIVATE) {
             throw EtcdErrors.ALARMS_ARE_AUTOMATIC.exception();
@@ -129,6 +129,11 @@ final class ClusterCalls {
                     answer.addAlarms(AlarmMember.newBuilder()
                             .setMemberID(id(member.member().id()))
                             .setAlarm(AlarmType.NOSPACE));
+                }
+                if (member.status().isSuspect() && asked.getAlarm() != AlarmType.NOSPACE) {
+                    answer.addAlarms(AlarmMember.newBuilder()
+                            .setMemberID(id(member.member().id()))
+                            .setAlarm(AlarmType.CORRUPT));
                 }
             }
             return answer.build();

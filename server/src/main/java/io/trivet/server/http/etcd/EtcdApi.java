@@ -65,6 +65,7 @@ public final class EtcdApi {
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
         new ElectionCalls(queue, services.watches(), headers).addTo(methods, config.limits());
         new ClusterCalls(cluster, headers).addTo(methods);
+        new HashCall(services, headers).addTo(methods);
         new AuthCalls(services, authenticator, headers).addTo(methods);
         List<EtcdMethod> all = new ArrayList<>(methods.all());
         all.addAll(MissingCalls.all());

@@ -1,7 +1,7 @@
 package io.trivet.simulation.cluster;
 
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.storage.Disk;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.disk;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -181,5 +181,10 @@ public final class Disk {
         } catch (UncheckedIOException e) { // of the walk, such as when another process deletes there too
             throw e.getCause();
         }
+    }
+
+    /** Whether the disk says that it cannot read something (EIO), as for a bad sector. */
+    public static boolean isUnreadable(Exception e) {
+        return String.valueOf(e.getMessage()).contains("Input/output error");
     }
 }

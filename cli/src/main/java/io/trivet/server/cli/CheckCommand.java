@@ -1,0 +1,100 @@
+package io.trivet.server.cli;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.ExitCode;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.client.CheckedMember;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.config.ConfigException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code trivet check}: has all members read their files and compare their replicas, and says whether each is sound. */
+@Command(
+        name = "check",
+        description = {
+            "Has all members read their files and compare their replicas now.",
+            "Prints a line for each member. Exits with 9 unless all are sound. A damaged member repairs itself."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = VersionProvider.class)
+final class CheckCommand implements Callable<Integer> {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+    @Mixin
+    private final Endpoints endpoints = new Endpoints();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws ClusterException, ConfigException, InterruptedException {
+        ClusterStatus before;
+        long index;
+        try (TrivetClient client = endpoints.connect()) {
+            before = client.status();
+            index = client.check();
+        }
+        Map<String, CheckedMember> members = new LinkedHashMap<>();
+        for (Member member : before.members()) {
+            boolean isAlone = before.members().stream().allMatch(other -> other.equals(member) || other.observer());
+            members.put(member.id(), new CheckedMember(index, member, isAlone));
+        }
+        try (TrivetClient client = endpoints.connectToMembers(before)) { // the node that was asked may exit
+            follow(client, members);
+        }
+        return report(members);
+    }
+
+    private void follow(TrivetClient client, Map<String, CheckedMember> members) throws InterruptedException {
+        long begun = System.nanoTime();
+        Duration shownAt = Duration.ZERO;
+        while (members.values().stream().anyMatch(member -> member.result() == null)) {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+            Map<String, Member> now =
+                    client.status().members().stream().collect(Collectors.toMap(Member::id, member -> member));
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - begun);
+            members.forEach((id, member) -> member.update(now.get(id), elapsed));
+            if (ProgressLine.IS_SEEN && elapsed.minus(shownAt).compareTo(PROGRESS_INTERVAL) >= 0) {
+                shownAt = elapsed;
+                spec.commandLine()
+                        .getErr()
+                        .println(members.entrySet().stream()
+                                .map(member -> member.getKey() + " "
+                                        + member.getValue().progress())
+                                .collect(Collectors.joining(", ", "checking: ", "")));
+            }
+        }
+    }
+
+    private int report(Map<String, CheckedMember> members) throws ClusterException {
+        PrintWriter out = spec.commandLine().getOut();
+        boolean areSound = true;
+        for (Map.Entry<String, CheckedMember> member : members.entrySet()) {
+            CheckedMember.Result result =
+                    Objects.requireNonNull(member.getValue().result());
+            out.printf(Locale.ROOT, "%-12s %s%n", member.getKey(), result.text());
+            areSound &= result.isSound();
+        }
+        out.flush();
+        if (!areSound) {
+            throw new ClusterException("not all members are known to be sound; see docs/repair.md");
+        }
+        return ExitCode.OK.code();
+    }
+}

@@ -1,0 +1,25 @@
+package io.trivet.server.client;
+
+import io.trivet.client.admin.Integrity;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+/** What the tools say of a repair. Stateless. */
+public final class RepairText {
+    private RepairText() {}
+
+    /** As words that follow the member's name. */
+    public static String of(Integrity.Repair repair) {
+        long seconds = Math.max(
+                0,
+                Duration.between(repair.found(), repair.repaired())
+                        .plusMillis(500)
+                        .toSeconds());
+        return "found damage at " + repair.found().truncatedTo(ChronoUnit.SECONDS) + ", and repaired it in " + seconds
+                + " s: it "
+                + repair.action() + ". The damage: " + repair.detail()
+                + (repair.aside().isEmpty()
+                        ? ""
+                        : ". Its old files were moved to " + repair.aside() + " in its data directory");
+    }
+}

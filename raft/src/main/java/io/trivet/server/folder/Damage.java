@@ -1,0 +1,78 @@
+package io.trivet.server.folder;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.log.DamagedLogException;
+import io.trivet.statemachine.command.DamagedException;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that is wrong with a node's data.
+ *
+ * @param detail what was found, for people
+ * @param found when, by this node's clock
+ */
+public record Damage(Kind kind, String detail, Instant found) {
+    /** The names are stored, sent to other members, and in the API. */
+    public enum Kind {
+        STORE,
+        SNAPSHOT,
+        LOG,
+        /** The file with the term and the vote. */
+        VOTE,
+        /** The file {@code node.json}. */
+        IDENTITY,
+        /** The replica differs from those of a quorum. */
+        OUTVOTED,
+        /** The node has less than it once acknowledged. */
+        FORGOTTEN;
+
+        public String apiName() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Whether a checksum shows it. Otherwise the node would pass for sound, and must not run. */
+        public boolean isOfFile() {
+            return this != OUTVOTED && this != FORGOTTEN;
+        }
+    }
+
+    /** Damage that was found just now. */
+    public static Damage of(Kind kind, @Nullable String detail) {
+        return new Damage(kind, String.valueOf(detail), Instant.now().truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    /** The damage that has caused a failure; null if none has. */
+    public static @Nullable Damage causing(@Nullable Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ForgottenException) {
+                return of(Kind.FORGOTTEN, cause.getMessage());
+            } else if (cause instanceof DamagedLogException) {
+                return of(Kind.LOG, cause.getMessage());
+            } else if (cause instanceof DamagedException) {
+                return of(Kind.STORE, cause.getMessage());
+            }
+        }
+        return null;
+    }
+
+    void write(ObjectNode json) {
+        json.put("damage", kind.apiName()).put("detail", detail).put("found", found.toString());
+    }
+
+    static Damage read(JsonNode json) throws IOException {
+        try {
+            return new Damage(
+                    Kind.valueOf(FormationJson.text(json, "damage").toUpperCase(Locale.ROOT)),
+                    FormationJson.text(json, "detail"),
+                    Instant.parse(FormationJson.text(json, "found")));
+        } catch (IllegalArgumentException | DateTimeParseException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

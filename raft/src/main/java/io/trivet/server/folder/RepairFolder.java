@@ -1,0 +1,114 @@
+package io.trivet.server.folder;
+
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory in which a repair makes a node's new {@code raft} directory. Nothing else changes until that is complete, and a crash at
+ * any moment leaves the old data or the new:
+ *
+ * <ol>
+ *   <li>{@code repair.part} is being made,
+ *   <li>{@code repair} is complete and on disk. The store and {@code raft} are moved aside, and it becomes {@code raft}.
+ * </ol>
+ */
+public final class RepairFolder {
+    private final DataFolder folder;
+    private final Path part;
+    private final Path complete;
+
+    public RepairFolder(DataFolder folder) {
+        this.folder = folder;
+        this.part = folder.root().resolve("repair.part");
+        this.complete = folder.root().resolve("repair");
+    }
+
+    /** Where the new directory is made. What an earlier attempt has copied is still there. */
+    public Path part() {
+        return part;
+    }
+
+    /** Puts the new directory in the place of the old one, and adds the repair to its history. */
+    public Repair commit(Damage damage, String action) throws IOException {
+        String aside = FolderContent.freeAside(folder.root()).getFileName().toString();
+        Repair repair = new Repair(damage, Instant.now().truncatedTo(ChronoUnit.MILLIS), action, aside);
+        RepairHistory.add(folder.raft(), part, repair);
+        try (Stream<Path> tree = Files.walk(part)) {
+            for (Path path : tree.toList()) {
+                Disk.sync(path);
+            }
+        }
+        Disk.rename(part, complete);
+        swap(folder.root().resolve(aside));
+        return repair;
+    }
+
+    /** Finishes a {@link #commit} that a crash has interrupted. */
+    public void recover() throws IOException {
+        if (Disk.exists(complete)) {
+            List<Repair> repairs = RepairHistory.read(complete);
+            swap(repairs.isEmpty() ? FolderContent.freeAside(folder.root()) : aside(repairs.get(repairs.size() - 1)));
+        }
+    }
+
+    /** What was moved aside is a data directory of its own, for {@code snapshot save --data-dir}. */
+    private void swap(Path aside) throws IOException {
+        Disk.makeFolders(aside);
+        IdentityFile.write(aside.resolve(DataFolder.IDENTITY), folder.identity());
+        for (Path path : FolderContent.of(folder.root())) {
+            if (path.equals(folder.raft()) || isOfStore(path)) {
+                Path moved = aside.resolve(path.getFileName());
+                Disk.deleteTree(moved); // a power failure may have left both names
+                Disk.rename(path, moved);
+            }
+        }
+        Disk.sync(folder.root());
+        Disk.rename(complete, folder.raft());
+    }
+
+    /** Beside the store are those that were to replace it. */
+    private boolean isOfStore(Path path) {
+        return path.equals(folder.store()) || path.toString().startsWith(folder.store() + ".");
+    }
+
+    private Path aside(Repair repair) {
+        Path named = folder.root().resolve(repair.aside());
+        return FolderContent.isAside(folder.root(), named) ? named : FolderContent.freeAside(folder.root());
+    }
+
+    /**
+     * Deletes something to make space: what earlier repairs have moved aside, except the last one; then the store and the snapshots. The log
+     * and the vote always stay.
+     *
+     * @return what was deleted; null when nothing is left
+     */
+    public @Nullable Path makeSpace() throws IOException {
+        List<Path> candidates = new ArrayList<>(RepairHistory.read(folder.raft()).stream()
+                .filter(repair -> !repair.aside().isEmpty())
+                .map(this::aside)
+                .toList());
+        if (!candidates.isEmpty()) {
+            candidates.remove(candidates.size() - 1);
+        }
+        FolderContent.of(folder.root()).stream().filter(this::isOfStore).forEach(candidates::add);
+        Path snapshots = folder.raft().resolve("snapshot");
+        for (Path snapshot : Disk.exists(snapshots) ? Disk.list(snapshots) : List.<Path>of()) {
+            candidates.add(snapshot.resolve("store")); // its name still says how far the node had come
+        }
+        for (Path candidate : candidates) {
+            if (Files.isDirectory(candidate)) {
+                Disk.deleteTree(candidate);
+                return candidate;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,67 @@
+package io.trivet.server.folder;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file {@code raft/repairs.json}: a node's last repairs, oldest first. Stateless. */
+public final class RepairHistory {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairHistory.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String FILE = "repairs.json";
+
+    /** No fewer than {@code storage.max_repairs_per_day} may be. */
+    private static final int MAX_REPAIRS = 1_000;
+
+    private RepairHistory() {}
+
+    /** Empty when the file is missing or damaged. */
+    public static List<Repair> read(Path raft) throws IOException {
+        List<Repair> repairs = new ArrayList<>();
+        Path file = raft.resolve(FILE);
+        byte[] bytes = Disk.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        try {
+            for (JsonNode json : JSON.readTree(bytes)) {
+                repairs.add(new Repair(
+                        Damage.read(json),
+                        Instant.parse(FormationJson.text(json, "repaired")),
+                        FormationJson.text(json, "action"),
+                        FormationJson.text(json, "aside")));
+            }
+        } catch (IOException | DateTimeParseException e) {
+            LOG.warn("{} is damaged, so this node has forgotten earlier repairs", file);
+        }
+        return repairs;
+    }
+
+    /**
+     * Adds a repair; it is on disk when this returns.
+     *
+     * @param from the {@code raft} directory with the earlier ones
+     * @param to the same, or the one that will take its place
+     */
+    public static void add(Path from, Path to, Repair repair) throws IOException {
+        List<Repair> repairs = read(from);
+        repairs.add(repair);
+        ArrayNode json = JSON.createArrayNode();
+        for (Repair each : repairs.subList(Math.max(0, repairs.size() - MAX_REPAIRS), repairs.size())) {
+            ObjectNode written = json.addObject();
+            each.damage().write(written);
+            written.put("repaired", each.repaired().toString())
+                    .put("action", each.action())
+                    .put("aside", each.aside());
+        }
+        Disk.replace(to.resolve(FILE), JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
+    }
+}

@@ -1,0 +1,113 @@
+package io.trivet.server.log;
+
+import io.trivet.statemachine.disk.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What can still be read of a log that may be damaged. Changes no file. Thread-safe.
+ *
+ * <p>The damaged bytes may have been any records, also such that replaced earlier ones. So the record before the next complete one counts
+ * as missing, and those before it are only a part of the log as it once was.
+ */
+public final class SalvagedLog implements RecordSource, Closeable {
+    private static final long MISSING = -1;
+
+    /** Bounds the memory for missing records. After more, those before them are given up. */
+    private static final int MAX_MISSING = 4 << 20;
+
+    private final Map<Integer, Segment> segments = new HashMap<>();
+    private final RecordPositions positions = new RecordPositions();
+
+    /** Whether no complete record has followed the last damage. */
+    private boolean isAfterDamage;
+
+    private SalvagedLog() {}
+
+    /** @param folder need not exist */
+    public static SalvagedLog open(Path folder) throws IOException {
+        SalvagedLog log = new SalvagedLog();
+        List<Path> files = Disk.exists(folder) ? SegmentFiles.all(folder) : List.of();
+        try {
+            for (Path file : files) {
+                log.load(file, log.segments.size() == files.size() - 1);
+            }
+        } catch (IOException | RuntimeException e) {
+            log.close();
+            throw e;
+        }
+        log.isAfterDamage |= files.isEmpty();
+        return log;
+    }
+
+    private void load(Path file, boolean isLast) throws IOException {
+        int number = SegmentFiles.number(file);
+        isAfterDamage |= !segments.containsKey(number - 1) && number > 1;
+        Segment segment = Segment.open(file, number, false);
+        segments.put(number, segment);
+        try {
+            SegmentRecovery records =
+                    segment.recover(ByteBuffer.allocate(Math.toIntExact(Files.size(file))), this::add);
+            while (records != null && !records.isClean() && !(isLast && records.isTorn())) {
+                isAfterDamage = true;
+                records = records.skipDamage(this::add);
+            }
+        } catch (IOException e) {
+            if (!Disk.isUnreadable(e)) {
+                throw e;
+            }
+            isAfterDamage = true;
+        }
+    }
+
+    private void add(Header header, long location, ByteBuffer data) {
+        long index = header.index();
+        if (header.kind() == SegmentedLog.RESTART) {
+            positions.restart(index);
+            isAfterDamage = false;
+        } else if (header.kind() > 0) {
+            long kept = isAfterDamage ? index - 2 : index - 1;
+            if (positions.isEmpty() || kept < positions.first() || index - positions.last() > MAX_MISSING) {
+                positions.restart(index);
+            } else if (kept < positions.last()) {
+                positions.cutAfter(kept);
+            }
+            while (positions.last() < index - 1) {
+                positions.add(MISSING);
+            }
+            positions.add(location);
+            isAfterDamage = false;
+        }
+    }
+
+    /** Whether the log is known to end at its {@link #lastIndex}: no damage lies after that record. */
+    public boolean hasEnd() {
+        return !isAfterDamage;
+    }
+
+    /** That of the last complete record; without any, one less than that of the next. */
+    public long lastIndex() {
+        return positions.last();
+    }
+
+    @Override
+    public byte @Nullable [] read(long index) throws IOException {
+        long location = positions.has(index) ? positions.get(index) : MISSING;
+        Segment segment = location == MISSING ? null : segments.get(Header.file(location));
+        return segment == null ? null : segment.read(Header.position(location));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Segment segment : segments.values()) {
+            segment.close();
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.trivet.server.raft;
+
+import com.alipay.sofa.jraft.core.NodeLog;
+import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Repair;
+import io.trivet.server.folder.RepairHistory;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.check.ReplicaCheck;
+import io.trivet.server.raft.check.Scrubber;
+import io.trivet.server.raft.membership.ClusterAdmin;
+import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.repair.Donor;
+import io.trivet.server.raft.repair.MarkExchange;
+import io.trivet.server.raft.repair.Position;
+import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.statemachine.Store;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a running node from serving or voting with wrong data: opens the packages {@code check} and {@code repair}, and stops the node when
+ * they prove that it has forgotten something, or differs from the others.
+ */
+final class Soundness implements AutoCloseable {
+    private final Scheduler scheduler;
+    private final DataFolder folder;
+    private final Store store;
+    private final RaftStorage storage;
+    private final PeerService peers;
+    private final MarkExchange marks;
+    private final ExecutorService threads;
+    private @Nullable ReplicaCheck check;
+
+    /** From now on the node exchanges marks. */
+    Soundness(
+            Scheduler scheduler,
+            DataFolder folder,
+            Store store,
+            RaftStorage storage,
+            PeerService peers,
+            MarkExchange marks) {
+        this.scheduler = scheduler;
+        this.folder = folder;
+        this.store = store;
+        this.storage = storage;
+        this.peers = peers;
+        this.marks = marks;
+        this.threads = scheduler.pool("trivet-donor", 2);
+        peers.answer(PeerRequest.Kind.MARKS, marks::answer);
+        storage.listen(marks::acknowledged);
+        storage.health().whenDamaged(folder.damage()::add);
+    }
+
+    /**
+     * Must be called before the node takes part in Raft.
+     *
+     * @param isolate has this node take no further part in Raft, and serve no linearizable read
+     */
+    ReplicaCheck start(
+            RaftContext context, ClusterAdmin admin, Runnable isolate, FatalErrorHandler fatal, Metrics metrics) {
+        Consumer<Damage> stop = damage -> {
+            isolate.run();
+            Threads.execute(threads, () -> {
+                storage.health().damaged(damage);
+                folder.damage().add(damage); // other damage may have come first
+                fatal.halt(damage.detail() + "; start the node again, and it repairs itself", null);
+            });
+        };
+        marks.start(
+                new Running(context, storage, store, NodeLog.of(context.jraft())),
+                detail -> stop.accept(Damage.of(Damage.Kind.FORGOTTEN, detail)));
+        context.leadership().onFollowing((leader, term) -> marks.acknowledged(leader, term, 0));
+        Scrubber scrubber = new Scrubber(folder, store, storage);
+        Supplier<List<MemberView>> voters = () -> context.ask().join().members().stream()
+                .filter(view -> admin.hasVote(view.member()))
+                .toList();
+        ReplicaCheck started = new ReplicaCheck(
+                new ReplicaCheck.Replica(
+                        scheduler,
+                        context.self(),
+                        folder.raft().resolve("snapshot"),
+                        storage.health(),
+                        scrubber,
+                        voters,
+                        stop),
+                store);
+        check = started;
+        started.start();
+        Repair repair = lastRepair();
+        context.status().tell(started::state, repair);
+        RepairMetrics.register(metrics, scrubber, started, repair);
+        peers.donate(Donor.of(context, storage, store, marks), threads);
+        return started;
+    }
+
+    private @Nullable Repair lastRepair() {
+        try {
+            List<Repair> repairs = RepairHistory.read(folder.raft());
+            return repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private record Running(RaftContext context, RaftStorage storage, Store store, LogManager log)
+            implements MarkExchange.Self {
+        /** The store has a snapshot of the leader before the log knows of it. The term is read last: a later one may cut the log. */
+        @Override
+        public Position position() {
+            long lastIndex = Math.max(log.getLastLogIndex(), store.appliedIndex());
+            return new Position(storage.term(), lastIndex);
+        }
+
+        @Override
+        public boolean hasVoted() {
+            return storage.hasVoted();
+        }
+
+        @Override
+        public @Nullable String leader() {
+            return context.members().nodeId(context.raftState().leader());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (check != null) {
+            check.close();
+        }
+        marks.close();
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,187 @@
+package io.trivet.server.raft.check;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.folder.CopyMarker;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity.Check;
+import io.trivet.server.raft.peer.Integrity.Verdict;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.statemachine.ContentDigest;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's part in one {@link Command.Check}: it computes its digest, scrubs its files if that is asked for, and compares the digest with
+ * those that the voters tell in their status. Its steps run on one thread; any may ask for its {@link #state}.
+ */
+final class CheckRun {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
+    private static final long STEP_BYTES = 1 << 20;
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    /** For a voter that responds, and has not applied the entry. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** A voter that is down or far behind may tell its digest much later. */
+    private static final Duration LATE_POLL = Duration.ofSeconds(5);
+
+    private final ReplicaCheck.Replica replica;
+    private final long index;
+    private final boolean scrubs;
+    private final ContentDigest content;
+    private final Map<String, Check> told = new HashMap<>();
+
+    private @Nullable ScrubPass pass;
+    private String digest = "";
+    private @Nullable Deadline patience;
+    private volatile Check state;
+    private final AtomicLong workNanos = new AtomicLong();
+
+    /** @param before the verdict of the last check */
+    CheckRun(ReplicaCheck.Replica replica, long index, boolean scrubs, ContentDigest content, Verdict before) {
+        this.replica = replica;
+        this.index = index;
+        this.scrubs = scrubs;
+        this.content = content;
+        this.state = new Check(index, scrubs, true, Loading.NONE, "", false, before);
+    }
+
+    Check state() {
+        return state;
+    }
+
+    /** How long the digest has taken, without its pauses. */
+    long workNanos() {
+        return workNanos.get();
+    }
+
+    /** Returns how long until the next step; null after the last. */
+    @Nullable Duration step() {
+        try {
+            if (digest.isEmpty()) {
+                return digestSome();
+            } else if (state.digest().isEmpty()) {
+                return scrubSome();
+            }
+            return compare(replica.ask());
+        } catch (IOException | StoreException e) {
+            state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
+            if (e instanceof DamagedException damage) {
+                replica.health().damaged(damage);
+            }
+            LOG.debug("the check at index {} has ended", index, e);
+            return null;
+        }
+    }
+
+    /** Takes half of a core, unless an operator waits for it. */
+    private Duration digestSome() {
+        long begun = replica.scheduler().nanoTime();
+        String found = content.advance(STEP_BYTES);
+        long nanos = replica.scheduler().nanoTime() - begun;
+        workNanos.addAndGet(nanos);
+        pass = scrubs && pass == null ? replica.scrubber().begin() : pass;
+        if (found != null) {
+            digest = found;
+            content.close();
+        }
+        showProgress();
+        return scrubs ? Duration.ZERO : Duration.ofNanos(nanos);
+    }
+
+    private Duration scrubSome() throws IOException {
+        if (pass != null && replica.scrubber().step(pass)) {
+            showProgress();
+        } else {
+            state = new Check(
+                    index,
+                    scrubs,
+                    true,
+                    state.progress(),
+                    digest,
+                    CopyMarker.exists(replica.snapshots()),
+                    state.verdict());
+            patience = Deadline.after(PATIENCE, replica.scheduler());
+        }
+        return Duration.ZERO;
+    }
+
+    /** The content is about as long as the files, which are compressed but have some of it twice. */
+    private void showProgress() {
+        Loading files = pass == null ? Loading.NONE : pass.progress();
+        long total = digest.isEmpty() ? Math.max(content.bytes(), files.totalBytes()) : content.bytes();
+        state = new Check(
+                index,
+                scrubs,
+                true,
+                new Loading(content.bytes() + files.loadedBytes(), total + files.totalBytes()),
+                "",
+                false,
+                state.verdict());
+    }
+
+    private @Nullable Duration compare(List<MemberView> voters) throws IOException {
+        for (MemberView voter : voters) {
+            Check theirs = voter.status().check();
+            if (theirs.index() == index && !theirs.digest().isEmpty()) {
+                told.put(voter.member().id(), theirs);
+            }
+        }
+        told.keySet()
+                .retainAll(voters.stream().map(voter -> voter.member().id()).toList());
+        List<MemberView> missing = voters.stream()
+                .filter(voter -> !told.containsKey(voter.member().id())
+                        && voter.status().check().index() <= index)
+                .toList();
+        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), told);
+        if (!comparison.outvotedBy().isEmpty()) {
+            conclude(Verdict.DIFFERENT, state.isCopy());
+            replica.outvoted(Damage.of(
+                    Damage.Kind.OUTVOTED,
+                    "at index " + index + " this node's replica differs from those of "
+                            + String.join(" and ", comparison.outvotedBy())));
+            return null;
+        } else if (state.isRunning() && missing.stream().anyMatch(this::isExpected)) {
+            return POLL;
+        } else if (comparison.isUnanimous()) {
+            CopyMarker.deleteUpTo(replica.snapshots(), index);
+        }
+        if (comparison.verdict() == Verdict.DIFFERENT && (state.isRunning() || state.verdict() != Verdict.DIFFERENT)) {
+            LOG.error(
+                    "at index {} this node's replica differs from that of {}, and nothing proves which is right; see docs/repair.md",
+                    index,
+                    String.join(" and ", comparison.others()));
+        }
+        conclude(comparison.verdict(), state.isCopy() && !comparison.isUnanimous());
+        return missing.isEmpty() ? null : LATE_POLL;
+    }
+
+    private boolean isExpected(MemberView voter) {
+        Check theirs = voter.status().check();
+        return theirs.index() == index
+                ? theirs.isReading()
+                : voter.status().role() != Role.UNREACHABLE
+                        && !Objects.requireNonNull(patience).hasPassed();
+    }
+
+    private void conclude(Verdict verdict, boolean isCopy) {
+        state = new Check(index, scrubs, false, Loading.NONE, digest, isCopy, verdict);
+    }
+
+    /** Gives back what the store keeps for it. */
+    void close() {
+        content.close();
+    }
+}

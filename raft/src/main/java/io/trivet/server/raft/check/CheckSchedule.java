@@ -1,0 +1,76 @@
+package io.trivet.server.raft.check;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.raft.membership.Proposer;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Decides on the leader when the replicas are compared: after a member has started or loaded a snapshot, and otherwise as often as a
+ * hundredth of the time allows, if anything was applied since. Thread-safe; nothing blocks.
+ */
+public final class CheckSchedule {
+    private static final int PART_OF_TIME = 100;
+    private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(10);
+
+    /** After the last digest is done, the members have this long to fetch it. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final Scheduler scheduler;
+    private final Supplier<Duration> cost;
+    private final Proposer proposer;
+    private long busyAt;
+
+    public CheckSchedule(Scheduler scheduler, ReplicaCheck own, Proposer proposer) {
+        this(scheduler, own::cost, proposer);
+    }
+
+    /** @param cost how long this node's last digest has taken */
+    CheckSchedule(Scheduler scheduler, Supplier<Duration> cost, Proposer proposer) {
+        this.scheduler = scheduler;
+        this.cost = cost;
+        this.proposer = proposer;
+        this.busyAt = scheduler.nanoTime();
+    }
+
+    /** Takes what the members have told the leader. */
+    public synchronized void update(ClusterStatus cluster) {
+        List<MemberStatus> members = cluster.members().stream()
+                .map(MemberView::status)
+                .filter(member -> member.role() != Role.UNREACHABLE)
+                .toList();
+        long now = scheduler.nanoTime();
+        if (members.stream()
+                .anyMatch(member -> member.check().isReading() && member.fault().isEmpty())) {
+            busyAt = now;
+        } else if (cluster.level() >= Level.SIXTH_RELEASE
+                && members.size() > 1
+                && isDue(members, Duration.ofNanos(now - busyAt))) {
+            busyAt = now;
+            proposer.proposeHere(new Command.Check(false), Deadline.after(SHORTEST_INTERVAL, scheduler));
+        }
+    }
+
+    /** A member that has not reached the last check yet will take part in that one. */
+    private boolean isDue(List<MemberStatus> members, Duration idle) {
+        long last = members.stream()
+                .mapToLong(member -> member.check().index())
+                .max()
+                .orElse(0);
+        boolean hasMissed =
+                members.stream().anyMatch(member -> member.check().index() == 0 && member.appliedIndex() >= last);
+        boolean hasChanged = members.stream().anyMatch(member -> member.appliedIndex() > last);
+        Duration interval =
+                Collections.max(List.of(SHORTEST_INTERVAL, cost.get().multipliedBy(PART_OF_TIME)));
+        return (hasMissed && idle.compareTo(GRACE) >= 0) || (hasChanged && idle.compareTo(interval) >= 0);
+    }
+}

@@ -1,0 +1,64 @@
+package io.trivet.server.raft.check;
+
+import io.trivet.server.raft.peer.Integrity.Check;
+import io.trivet.server.raft.peer.Integrity.Verdict;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The digests of the voters at one log entry, and what they prove of one replica. Immutable.
+ *
+ * @param own the digest of that replica
+ * @param voters how many there are
+ * @param told by the ids of the voters that have told theirs, this node too if it votes
+ * @param self the id of this node
+ */
+record Comparison(String self, String own, int voters, Map<String, Check> told) {
+    Verdict verdict() {
+        if (told.keySet().stream().allMatch(self::equals)) {
+            return Verdict.UNKNOWN;
+        }
+        long equal = having(own).size();
+        return equal == told.size() || equal > voters / 2 ? Verdict.EQUAL : Verdict.DIFFERENT;
+    }
+
+    boolean isUnanimous() {
+        return having(own).size() == voters;
+    }
+
+    /**
+     * The voters that prove this replica wrong; empty without proof. They are a quorum with another digest, and two of them have applied
+     * the log themselves since all were last equal.
+     */
+    List<String> outvotedBy() {
+        return told.values().stream()
+                .map(Check::digest)
+                .filter(digest -> !digest.equals(own))
+                .map(this::having)
+                .filter(equal -> equal.size() > voters / 2)
+                .filter(equal -> equal.stream()
+                                .filter(id ->
+                                        !Objects.requireNonNull(told.get(id)).isCopy())
+                                .count()
+                        >= 2)
+                .findAny()
+                .orElse(List.of());
+    }
+
+    /** The voters with another digest. */
+    List<String> others() {
+        return told.keySet().stream()
+                .filter(id -> !having(own).contains(id))
+                .sorted()
+                .toList();
+    }
+
+    private List<String> having(String digest) {
+        return told.entrySet().stream()
+                .filter(voter -> voter.getValue().digest().equals(digest))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,127 @@
+package io.trivet.server.raft.check;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity.Check;
+import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.statemachine.ChangeListener;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.command.Command;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins a {@link CheckRun} for each {@link Command.Check} that the store applies, and ends the one before. These and the {@link Scrubber}
+ * share a thread of their own. Thread-safe; nothing blocks.
+ */
+public final class ReplicaCheck implements ChangeListener, AutoCloseable {
+    private static final Duration FIRST_SCRUB = Duration.ofSeconds(1);
+
+    /**
+     * What a run needs of its node.
+     *
+     * @param self the id of this node
+     * @param snapshots its {@code raft/snapshot}
+     * @param voters asks them for their status; blocks for half a second at most
+     * @param stop has the node stop serving, and exit
+     */
+    public record Replica(
+            Scheduler scheduler,
+            String self,
+            Path snapshots,
+            DiskHealth health,
+            Scrubber scrubber,
+            Supplier<List<MemberView>> voters,
+            Consumer<Damage> stop) {
+        List<MemberView> ask() {
+            return voters.get();
+        }
+
+        void outvoted(Damage damage) {
+            stop.accept(damage);
+        }
+    }
+
+    private final Replica replica;
+    private final Store store;
+    private final TimerThread thread;
+    private volatile @Nullable CheckRun run;
+
+    public ReplicaCheck(Replica replica, Store store) {
+        this.replica = replica;
+        this.store = store;
+        this.thread = replica.scheduler().timer("trivet-check");
+    }
+
+    /** Must be called before Raft applies entries that a leader sends. */
+    public void start() {
+        store.listen(this);
+        thread.repeat(FIRST_SCRUB, replica.scrubber()::step);
+    }
+
+    public Check state() {
+        CheckRun last = run;
+        return last == null ? Check.NONE : last.state();
+    }
+
+    /** How long the last digest has taken, without its pauses. */
+    Duration cost() {
+        CheckRun last = run;
+        return Duration.ofNanos(last == null ? 0 : last.workNanos());
+    }
+
+    /** An operator who waits for the run before gets this one. */
+    @Override
+    public void checked(long index, Command.Check check) {
+        Check before = state();
+        CheckRun next = new CheckRun(
+                replica,
+                index,
+                check.scrubs() || (before.scrubs() && before.isRunning()),
+                store.beginDigest(),
+                before.verdict());
+        run = next;
+        schedule(next, Duration.ZERO);
+    }
+
+    private void schedule(CheckRun of, Duration pause) {
+        thread.after(pause.toNanos(), () -> step(of));
+    }
+
+    /** A closed timer runs the step on the caller's thread. */
+    private void step(CheckRun of) {
+        Duration pause = of == run && !thread.executor().isShutdown() ? of.step() : null;
+        if (pause == null) {
+            of.close();
+        } else {
+            schedule(of, pause);
+        }
+    }
+
+    /** The last digest was of other content. */
+    @Override
+    public void replaced() {
+        run = null;
+    }
+
+    @Override
+    public boolean isAwaiting() {
+        return false;
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes) {}
+
+    @Override
+    public void close() {
+        run = null;
+        thread.close();
+    }
+}

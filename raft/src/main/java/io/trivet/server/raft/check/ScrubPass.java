@@ -1,0 +1,143 @@
+package io.trivet.server.raft.check;
+
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.storage.RaftMeta;
+import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.raft.storage.StoredSnapshot;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One reading of all files that a node has at its beginning, from the disk itself. A file that was deleted in the usual way since is passed
+ * over. The order is random, so a node that restarts often reads all of them too. Used by one thread.
+ */
+final class ScrubPass {
+    private static final Logger LOG = LoggerFactory.getLogger(ScrubPass.class);
+
+    /** Throws if a file is damaged. */
+    @FunctionalInterface
+    private interface Reading {
+        void run() throws IOException;
+    }
+
+    private record Step(Kind kind, long bytes, Reading reading) {}
+
+    private final DataFolder folder;
+    private final List<Step> steps = new ArrayList<>();
+    private Loading progress;
+
+    ScrubPass(DataFolder folder, Store store, SegmentedLog log) {
+        this.folder = folder;
+        steps.add(new Step(Kind.IDENTITY, 0, this::readIdentity));
+        steps.add(new Step(Kind.VOTE, 0, this::readVote));
+        log.files().forEach((file, bytes) -> steps.add(new Step(Kind.LOG, bytes, () -> log.scrub(file))));
+        store.files()
+                .forEach(file -> steps.add(new Step(Kind.STORE, file.toFile().length(), () -> store.scrub(file))));
+        addSnapshot();
+        Collections.shuffle(steps);
+        progress = new Loading(0, steps.stream().mapToLong(Step::bytes).sum());
+    }
+
+    private void readIdentity() throws IOException {
+        requireNone(folder.identityDamage());
+    }
+
+    private void readVote() throws IOException {
+        RaftMeta.Vote vote = RaftMeta.read(folder.raft().resolve("meta"));
+        requireNone(vote == null ? null : vote.damage());
+    }
+
+    private static void requireNone(@Nullable String damage) {
+        if (damage != null) {
+            throw new DamagedException(damage, null);
+        }
+    }
+
+    /** The snapshot shares most of its files with the store. */
+    private void addSnapshot() {
+        try {
+            long index = Snapshots.newestIn(snapshots());
+            steps.add(new Step(Kind.SNAPSHOT, 0, () -> whileNewest(index, () -> StoredSnapshot.newestIn(snapshots()))));
+            StoredSnapshot snapshot = StoredSnapshot.newestIn(snapshots());
+            if (snapshot != null) {
+                addFiles(snapshot);
+            }
+        } catch (IOException | StoreException e) {
+            LOG.debug("the step for the snapshot's description finds that again, unless there is a newer snapshot", e);
+        }
+    }
+
+    private void addFiles(StoredSnapshot snapshot) throws IOException {
+        long index = snapshot.id().getIndex();
+        for (Part part : snapshot.manifest().parts()) {
+            if (!isSame(snapshot.file(part), folder.store().resolve(part.name()))) {
+                steps.add(new Step(Kind.SNAPSHOT, part.bytes(), () -> whileNewest(index, () -> snapshot.scrub(part))));
+            }
+        }
+    }
+
+    private Path snapshots() {
+        return folder.raft().resolve("snapshot");
+    }
+
+    private static boolean isSame(Path one, Path other) throws IOException {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /** JRaft deletes a snapshot only after the next one has its name. */
+    private void whileNewest(long index, Reading reading) throws IOException {
+        try {
+            reading.run();
+        } catch (IOException | StoreException e) {
+            if (Snapshots.newestIn(snapshots()) == index) {
+                throw e;
+            }
+        }
+    }
+
+    boolean isDone() {
+        return steps.isEmpty();
+    }
+
+    Loading progress() {
+        return progress;
+    }
+
+    /** Reads the next file. Returns its damage; null when it is sound, or cannot be read for another reason, which is logged. */
+    @Nullable Damage step() {
+        Step step = steps.remove(steps.size() - 1);
+        progress = progress.plus(step.bytes());
+        try {
+            step.reading().run();
+        } catch (IOException | StoreException e) {
+            if (e instanceof DamagedException || e instanceof DamagedLogException || Disk.isUnreadable(e)) {
+                return Damage.of(step.kind(), e.getMessage());
+            } else if (!Thread.currentThread().isInterrupted()) { // otherwise the node stops
+                LOG.warn("a file of the {} was not scrubbed: {}", step.kind().apiName(), e.getMessage());
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,108 @@
+package io.trivet.server.raft.repair;
+
+import com.alipay.sofa.jraft.core.NodeLog;
+import com.alipay.sofa.jraft.core.Voters;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.log.RecordSource;
+import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.PeerIds;
+import io.trivet.server.raft.peer.PeerRequest.Kind;
+import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.repair.DonorReport.State;
+import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.ByteWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Responds to members that repair themselves. Thread-safe; all methods may wait for the disk. */
+public final class Donor {
+    /** The requests that it responds to. */
+    public static final Set<Kind> KINDS = Set.of(Kind.REPORT_FOR_REPAIR, Kind.READ_LOG, Kind.OFFER_SNAPSHOT);
+
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final Function<String, DonorReport> report;
+    private final RecordSource log;
+    private final Callable<@Nullable String> snapshot;
+
+    /**
+     * @param report for the member with an instance
+     * @param snapshot as {@link RaftStorage#offerSnapshot}
+     */
+    private Donor(Function<String, DonorReport> report, RecordSource log, Callable<@Nullable String> snapshot) {
+        this.report = report;
+        this.log = log;
+        this.snapshot = snapshot;
+    }
+
+    /** Of a node that takes part in Raft. */
+    public static Donor of(RaftContext context, RaftStorage storage, Store store, MarkExchange marks) {
+        return new Donor(
+                instance -> report(context, storage, store, marks.of(instance)),
+                storage.logFiles(),
+                storage::offerSnapshot);
+    }
+
+    /** Of a node that repairs itself. */
+    static Donor of(String id, Remains remains) {
+        LogId none = new LogId(0, 0);
+        DonorReport report = new DonorReport(
+                id, State.IN_REPAIR, 0, none, none, remains.promises().committedIndex(), List.of(), Mark.NONE);
+        return new Donor(instance -> report, remains.log(), () -> null);
+    }
+
+    /** The term is read last, so it is no lower than that of any entry in the report. */
+    private static DonorReport report(RaftContext context, RaftStorage storage, Store store, Mark mark) {
+        MemberStatus own = context.status().get();
+        LogManager log = NodeLog.of(context.jraft());
+        long applied = store.appliedIndex();
+        LogId appliedId = new LogId(applied, log.getTerm(applied));
+        LogId last = log.getLastLogId(false);
+        List<Address> voters = Voters.of(context.jraft()).listPeers().stream()
+                .map(PeerIds::address)
+                .toList();
+        return new DonorReport(
+                context.self(),
+                own.isSuspect() ? State.SUSPECT : State.SOUND,
+                storage.term(),
+                last,
+                appliedId,
+                Math.max(own.committedIndex(), own.appliedIndex()),
+                voters,
+                mark);
+    }
+
+    /** @param kind one of the {@link #KINDS} */
+    public PeerResponse answer(Kind kind, byte[] body) {
+        try {
+            return PeerResponse.ok(
+                    switch (kind) {
+                        case READ_LOG -> records(ByteBuffer.wrap(body).getLong());
+                        case OFFER_SNAPSHOT ->
+                            Objects.requireNonNullElse(snapshot.call(), "").getBytes(StandardCharsets.UTF_8);
+                        default ->
+                            report.apply(new String(body, StandardCharsets.UTF_8))
+                                    .encode();
+                    });
+        } catch (Exception e) {
+            return PeerResponse.refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private byte[] records(long from) throws IOException {
+        return new ByteWriter(BATCH_BYTES)
+                .list(log.read(from, BATCH_BYTES), (record, to) -> to.bytes(record))
+                .toBytes();
+    }
+}

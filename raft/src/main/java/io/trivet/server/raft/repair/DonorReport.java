@@ -1,0 +1,74 @@
+package io.trivet.server.raft.repair;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * What a member has for the repair of another.
+ *
+ * @param id its name
+ * @param term the one that it is in
+ * @param last the last entry of its log, which it may not have synced yet
+ * @param applied the last entry that its store has applied
+ * @param committedIndex up to here it knows its entries to be committed
+ * @param voters those of its log's last configuration, the old ones too while they change
+ * @param mark how far it knows the member that asks to have come
+ */
+record DonorReport(
+        String id,
+        State state,
+        long term,
+        LogId last,
+        LogId applied,
+        long committedIndex,
+        List<Address> voters,
+        Mark mark) {
+    private static final int VERSION = 1;
+
+    /** The names are sent to other members. */
+    enum State {
+        /** It repairs itself too. It only has entries to give; the rest of its report counts for nothing. */
+        IN_REPAIR,
+        /** It takes part in Raft, but has found damage, or differs from another replica. */
+        SUSPECT,
+        SOUND
+    }
+
+    boolean runs() {
+        return state != State.IN_REPAIR;
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(1 << 9)
+                .unsignedByte(VERSION)
+                .text(id)
+                .text(state.name())
+                .counter(term)
+                .counter(last.getIndex())
+                .counter(last.getTerm())
+                .counter(applied.getIndex())
+                .counter(applied.getTerm())
+                .counter(committedIndex)
+                .list(voters, (voter, to) -> to.text(voter.toString()));
+        mark.write(out);
+        return out.toBytes();
+    }
+
+    static DonorReport decode(byte[] bytes) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a member's report for a repair");
+        in.version(VERSION);
+        return new DonorReport(
+                in.text(),
+                State.valueOf(in.text()),
+                in.counter(),
+                new LogId(in.counter(), in.counter()),
+                new LogId(in.counter(), in.counter()),
+                in.counter(),
+                in.list(Integer.BYTES, voter -> Address.parse(voter.text())),
+                Mark.read(in));
+    }
+}

@@ -1,0 +1,34 @@
+package io.trivet.server.raft.repair;
+
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+
+/**
+ * How far a member is known to have come. A sound node is never behind its mark.
+ *
+ * @param term it has stored this term
+ * @param index its log has reached this index in that term. Only a leader of a later term can make it shorter
+ * @param applied it has applied this index, so its log or its snapshot has that for good
+ */
+record Mark(long term, long index, long applied) {
+    static final Mark NONE = new Mark(0, 0, 0);
+
+    /** What both together say. */
+    Mark and(Mark other) {
+        Mark later = other.term > term || (other.term == term && other.index > index) ? other : this;
+        return new Mark(later.term, later.index, Math.max(applied, other.applied));
+    }
+
+    /** Whether a node at this position has forgotten something. */
+    boolean exceeds(Position node) {
+        return applied > node.lastIndex() || term > node.term() || (term == node.term() && index > node.lastIndex());
+    }
+
+    void write(ByteWriter out) {
+        out.counter(term).counter(index).counter(applied);
+    }
+
+    static Mark read(ByteReader in) {
+        return new Mark(in.counter(), in.counter(), in.counter());
+    }
+}

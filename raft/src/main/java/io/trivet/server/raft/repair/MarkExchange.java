@@ -1,0 +1,285 @@
+package io.trivet.server.raft.repair;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.ForgottenException;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.peer.PeerIds;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.Member;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link Mark} of each other member, and finds out from theirs that this node has forgotten something.
+ *
+ * <p>A leader marks what its followers acknowledge, and tells them its marks twice a second while these change. A node that starts
+ * exchanges marks with each member that it reaches, at the latest before it votes for that member. Once it has voted, marks no longer stop
+ * it: the cluster may have gone on without what it forgot, and then the member that still has that must exit.
+ *
+ * <p>Thread-safe. Has a thread of its own, which writes the {@link MarksFile}.
+ */
+public final class MarkExchange implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MarkExchange.class);
+    private static final int VERSION = 1;
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** A response that comes later than this node waits still counts. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration START_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration VOTE_PATIENCE = Duration.ofMillis(300);
+
+    /** This node's part in Raft. Nothing blocks. */
+    public interface Self {
+        Position position();
+
+        /** Whether it has voted since its start. */
+        default boolean hasVoted() {
+            return false;
+        }
+
+        /** The id of the member that leads; null when none is known. */
+        default @Nullable String leader() {
+            return null;
+        }
+    }
+
+    private final Scheduler scheduler;
+    private final NodeConfig.Member address;
+    private final Path raft;
+    private final Members members;
+    private final Store store;
+    private final PeerTransport transport;
+    private final TimerThread thread;
+    private final Map<String, Mark> marks;
+    private final Set<Address> heard = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final AtomicBoolean hasChanged = new AtomicBoolean(true);
+    private final CompletableFuture<String> forgotten = new CompletableFuture<>();
+    private volatile Self self;
+
+    /** @param atStart this node's position until Raft runs */
+    public MarkExchange(
+            Scheduler scheduler,
+            NodeConfig config,
+            Path raft,
+            Members members,
+            Store store,
+            PeerTransport transport,
+            Position atStart) {
+        this.scheduler = scheduler;
+        this.address = config.self();
+        this.raft = raft;
+        this.members = members;
+        this.store = store;
+        this.transport = transport;
+        this.thread = scheduler.timer("trivet-marks");
+        this.marks = new ConcurrentHashMap<>(
+                MarksFile.read(raft, members.formation().id()).marks());
+        this.self = () -> atStart;
+    }
+
+    /**
+     * Asks all members, before Raft starts. Blocks for up to a second while one is silent and no leader has responded.
+     *
+     * @throws ForgottenException when one knows that this node had come further
+     */
+    public void requireNothingForgotten() {
+        CompletableFuture<Void> leaderHeard = new CompletableFuture<>();
+        CompletableFuture<?>[] asked = others().stream()
+                .map(other -> exchange(other).thenAccept(leads -> {
+                    if (leads) {
+                        leaderHeard.complete(null);
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        await(CompletableFuture.anyOf(leaderHeard, CompletableFuture.allOf(asked)), START_PATIENCE);
+        if (forgotten.isDone()) {
+            throw new ForgottenException(forgotten.join());
+        }
+    }
+
+    private void await(CompletableFuture<?> asked, Duration patience) {
+        Deadline.after(patience, scheduler)
+                .bound(asked, () -> FailureException.late("a member is silent"))
+                .exceptionally(late -> null)
+                .join();
+    }
+
+    /** @param stop receives what this node has forgotten, on any thread; must not block */
+    public void start(Self running, Consumer<String> stop) {
+        self = running;
+        forgotten.thenAccept(stop);
+        schedule();
+    }
+
+    /** Asks a candidate that this node has not heard since its start. Blocks for a moment then. */
+    public boolean mayVoteFor(PeerId candidate) {
+        Address at = PeerIds.address(candidate);
+        if (!self.hasVoted() && !heard.contains(at)) {
+            await(exchange(at), VOTE_PATIENCE);
+        }
+        return !forgotten.isDone();
+    }
+
+    /** A member has stored a term, and synced the entries of that term's leader up to an index. */
+    public void acknowledged(PeerId peer, long term, long index) {
+        String id = members.nodeId(peer);
+        Member member = id == null ? null : members.current().member(id);
+        if (member != null && !member.instance().isEmpty()) {
+            add(member.instance(), new Mark(term, index, 0));
+        }
+    }
+
+    private void add(String instance, Mark mark) {
+        Mark before = of(instance);
+        if (!instance.equals(members.instance())
+                && !marks.merge(instance, mark, Mark::and).equals(before)) {
+            hasChanged.set(true);
+            schedule();
+        }
+    }
+
+    Mark of(String instance) {
+        return marks.getOrDefault(instance, Mark.NONE);
+    }
+
+    private void schedule() {
+        if (!isScheduled.get()
+                && isScheduled.compareAndSet(false, true)
+                && !thread.executor().isShutdown()) {
+            thread.after(INTERVAL.toNanos(), this::run);
+        }
+    }
+
+    private void run() {
+        isScheduled.set(false);
+        boolean isNews = hasChanged.getAndSet(false);
+        List<Address> unheard = self.hasVoted()
+                ? List.of()
+                : others().stream().filter(other -> !heard.contains(other)).toList();
+        (isNews && leads() ? others() : unheard).forEach(this::exchange);
+        if (!unheard.isEmpty()) {
+            schedule();
+        }
+        if (isNews) {
+            save();
+        }
+    }
+
+    private boolean leads() {
+        return address.id().equals(self.leader());
+    }
+
+    private List<Address> others() {
+        return members.current().members().stream()
+                .filter(member -> !member.id().equals(address.id()))
+                .map(member -> Address.parse(member.raft()))
+                .toList();
+    }
+
+    private synchronized void save() {
+        members.current().removed().forEach(marks::remove);
+        List<Address> all = new ArrayList<>(others());
+        all.add(address.raft());
+        try {
+            new MarksFile(members.formation().id(), all, Map.copyOf(marks)).write(raft);
+        } catch (IOException e) {
+            LOG.debug("the marks are only in memory", e);
+        }
+    }
+
+    /** Completes with whether the member leads; never fails. A member that refuses is of an earlier release, or asks itself when it has started. */
+    private CompletableFuture<Boolean> exchange(Address other) {
+        return transport
+                .ask(other, PeerRequest.Kind.MARKS, message(), Deadline.after(TIMEOUT, scheduler))
+                .thenApply(response -> response.result() == PeerResponse.Result.OK && receive(response.body()))
+                .exceptionally(failure -> {
+                    if (transport.troubles(List.of(other)).isEmpty()) {
+                        heard.add(other);
+                    }
+                    return false;
+                });
+    }
+
+    /** The response to another member's marks. */
+    public byte[] answer(byte[] request) {
+        receive(request);
+        return message();
+    }
+
+    /** The log has synced what the store has applied, and the term was stored before that. */
+    private byte[] message() {
+        Map<String, Mark> all = new HashMap<>(marks);
+        all.put(members.instance(), new Mark(store.appliedTerm(), 0, store.appliedIndex()));
+        ByteWriter out = new ByteWriter(1 << 9)
+                .unsignedByte(VERSION)
+                .text(address.id())
+                .text(address.raft().toString())
+                .text(members.instance())
+                .bool(leads());
+        return MarksFile.writeMarks(all, out).toBytes();
+    }
+
+    /** Returns whether the sender leads, by its own word. */
+    private boolean receive(byte[] message) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(message), "a member's marks");
+        in.version(VERSION);
+        String id = in.text();
+        Address from = Address.parse(in.text());
+        String instance = in.text();
+        boolean leads = in.bool();
+        Map<String, Mark> told = MarksFile.readMarks(in);
+        check(id, told.getOrDefault(members.instance(), Mark.NONE));
+        // Any other member may have writes that the cluster has lost, and its marks would stop those that have gone on.
+        told.keySet().removeIf(about -> !about.equals(instance) && !id.equals(self.leader()));
+        told.forEach(this::add);
+        heard.add(from);
+        return leads;
+    }
+
+    private void check(String witness, Mark mark) {
+        Self now = self;
+        Position position = now.position();
+        if (mark.exceeds(position) && !now.hasVoted()) {
+            forgotten.complete(
+                    "this node has forgotten what it acknowledged: it is at term " + position.term() + " and index "
+                            + position.lastIndex() + ", but " + witness + " knows that it had reached term "
+                            + mark.term() + " and index "
+                            + Math.max(mark.index(), mark.applied()));
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+        if (hasChanged.get()) {
+            save();
+        }
+    }
+}

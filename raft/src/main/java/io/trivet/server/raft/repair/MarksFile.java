@@ -1,0 +1,85 @@
+package io.trivet.server.raft.repair;
+
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/**
+ * The file {@code raft/meta/marks}. It is not synced: with an old file, or a torn one, this node only knows less. Releases up to 0.5.0
+ * ignore it.
+ *
+ * @param formation the id of the one in which it was written
+ * @param members the Raft addresses of all members; a repair needs them when the store cannot tell
+ * @param marks by the members' instances
+ */
+record MarksFile(String formation, List<Address> members, Map<String, Mark> marks) {
+    private static final int VERSION = 1;
+
+    private static Path in(Path raft) {
+        return raft.resolve("meta").resolve("marks");
+    }
+
+    /** Without members and marks if there is no sound file of that formation. */
+    static MarksFile read(Path raft, String formation) {
+        MarksFile none = new MarksFile(formation, List.of(), Map.of());
+        try {
+            ByteReader file = new ByteReader(ByteBuffer.wrap(Files.readAllBytes(in(raft))), "the marks");
+            byte[] content = file.bytes();
+            if (file.counter() != checksum(content)) {
+                return none;
+            }
+            ByteReader in = new ByteReader(ByteBuffer.wrap(content), "the marks");
+            in.version(VERSION);
+            return in.text().equals(formation)
+                    ? new MarksFile(formation, in.list(Integer.BYTES, one -> Address.parse(one.text())), readMarks(in))
+                    : none;
+        } catch (IOException | StoreException e) {
+            return none;
+        }
+    }
+
+    /** Writes over the file: to replace it would have the next sync of the log wait for the file system's journal. */
+    void write(Path raft) throws IOException {
+        ByteWriter out = new ByteWriter(1 << 10)
+                .unsignedByte(VERSION)
+                .text(formation)
+                .list(members, (member, to) -> to.text(member.toString()));
+        byte[] content = writeMarks(marks, out).toBytes();
+        try (FileChannel file = Disk.createFile(in(raft), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.write(
+                    ByteBuffer.wrap(new ByteWriter(content.length)
+                            .bytes(content)
+                            .counter(checksum(content))
+                            .toBytes()),
+                    0);
+        }
+    }
+
+    private static long checksum(byte[] content) {
+        CRC32C sum = new CRC32C();
+        sum.update(content);
+        return sum.getValue();
+    }
+
+    static ByteWriter writeMarks(Map<String, Mark> marks, ByteWriter out) {
+        return out.list(
+                List.copyOf(marks.entrySet()), (mark, to) -> mark.getValue().write(to.text(mark.getKey())));
+    }
+
+    static Map<String, Mark> readMarks(ByteReader in) {
+        return in.list(Integer.BYTES, one -> Map.entry(one.text(), Mark.read(one))).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Mark::and));
+    }
+}

@@ -1,0 +1,239 @@
+package io.trivet.server.raft.repair;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.error.RemotingException;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.CopyMarker;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Repair;
+import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.PeerIds;
+import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.RaftMeta;
+import io.trivet.server.raft.storage.SnapshotCopy;
+import io.trivet.server.raft.storage.StoredSnapshot;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.disk.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a node's {@code raft} directory anew, in steps that are repeated until one succeeds. Used by one thread, which it blocks; any may ask
+ * for its {@link #loading}.
+ */
+public final class Rebuild implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final NodeConfig config;
+    private final DataFolder folder;
+    private final RepairFolder repair;
+    private final Damage damage;
+    private final Remains remains;
+    private final Donors donors;
+    private final Path snapshots;
+    private final SnapshotCopy copy;
+
+    /** Null once it was deleted to make space. */
+    private @Nullable StoredSnapshot own;
+
+    private @Nullable StoredSnapshot received;
+    private String receivedFrom = "";
+    private String sender = "";
+    private String waitsFor = "";
+
+    /** Reads what is left of the node's data. */
+    public Rebuild(
+            Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, List<Damage> damages)
+            throws IOException {
+        this.config = config;
+        this.folder = folder;
+        this.repair = new RepairFolder(folder);
+        this.damage = damages.get(0);
+        this.donors = new Donors(scheduler, config, folder, transport);
+        this.snapshots = repair.part().resolve("snapshot");
+        Disk.makeFolders(snapshots);
+        this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
+        this.remains = Remains.of(folder.raft(), damages);
+        this.own = remains.snapshot();
+    }
+
+    /** For the other members that repair themselves meanwhile. */
+    public Donor donor() {
+        return Donor.of(config.nodeId(), remains);
+    }
+
+    /** Whether no other member could help. */
+    public boolean isAlone() {
+        return donors.areNone();
+    }
+
+    public Loading loading() {
+        return copy.loading();
+    }
+
+    /** Why the last step has not succeeded, as words that follow "waits"; empty if it has come further. */
+    public String waitsFor() {
+        return waitsFor;
+    }
+
+    /** Returns the repair once it is done, and null before. */
+    public @Nullable Repair step() throws IOException, InterruptedException {
+        waitsFor = "";
+        Map<Address, DonorReport> reports = donors.survey();
+        try {
+            RepairPlan plan =
+                    RepairPlan.make(remains.promises(), reports, config.self().raft());
+            LogCopy log = new LogCopy(
+                    sources(plan, reports), plan.last(), remains.promises().applied());
+            for (StoredSnapshot base :
+                    Stream.of(own, received).filter(Objects::nonNull).toList()) {
+                if (log.write(repair.part().resolve("log"), base.id())) {
+                    return commit(plan, base, reports);
+                }
+            }
+            if (log.write(repair.part().resolve("log"), new LogId(0, 0))) {
+                return commit(plan, null, reports);
+            }
+            receiveSnapshot(reports);
+        } catch (NotYetException e) {
+            waitsFor = String.valueOf(e.getMessage());
+        }
+        return null;
+    }
+
+    private List<LogCopy.Source> sources(RepairPlan plan, Map<Address, DonorReport> reports) {
+        List<LogCopy.Source> sources = new ArrayList<>(List.of(new LogCopy.Source(
+                from -> remains.log().read(from, BATCH_BYTES),
+                remains.promises().committedIndex())));
+        reports.entrySet().stream()
+                .sorted(Comparator.comparing(report -> report.getValue().runs())) // the one that runs may be far behind
+                .forEach(report -> sources.add(
+                        report.getKey().equals(plan.source()) ? 0 : sources.size(),
+                        new LogCopy.Source(
+                                from -> donors.readLog(report.getKey(), from),
+                                report.getValue().committedIndex())));
+        return sources;
+    }
+
+    /** Returns when a newer snapshot has arrived, or a part of one. The last sender comes first: it has the files that have arrived. */
+    private void receiveSnapshot(Map<Address, DonorReport> reports)
+            throws IOException, InterruptedException, NotYetException {
+        Comparator<DonorReport> preferred = Comparator.comparing(
+                        (DonorReport report) -> report.id().equals(sender))
+                .thenComparingLong(DonorReport::committedIndex);
+        List<Map.Entry<Address, DonorReport>> sound = reports.entrySet().stream()
+                .filter(report -> report.getValue().state() == DonorReport.State.SOUND)
+                .sorted(Map.Entry.comparingByValue(preferred.reversed()))
+                .toList();
+        for (Map.Entry<Address, DonorReport> member : sound) {
+            if (receiveFrom(
+                    member.getKey(),
+                    member.getValue(),
+                    sound.stream().map(Map.Entry::getKey).toList())) {
+                return;
+            }
+        }
+        throw new NotYetException(
+                sound.isEmpty()
+                        ? "for a sound member of 0.6.0 or later"
+                        : "for a member that has the entries that it lacks");
+    }
+
+    private boolean receiveFrom(Address member, DonorReport report, List<Address> sound)
+            throws IOException, InterruptedException, NotYetException {
+        String uri = donors.offerSnapshot(member);
+        try {
+            StoredSnapshot next = uri.isEmpty() ? received : copy.receive(member, uri, received);
+            if (!uri.isEmpty() && next == null) {
+                makeSpace(report, sound);
+            } else if (Objects.equals(next, received)) {
+                return false;
+            } else {
+                received = next;
+                receivedFrom = report.id();
+            }
+        } catch (RemotingException | DamagedException e) { // an offer also ends after a minute
+            LOG.debug("the copy goes on with the next offer", e);
+        }
+        sender = report.id();
+        return true;
+    }
+
+    /** Deletes something only while the others are a quorum without this node. */
+    private void makeSpace(DonorReport report, List<Address> sound) throws IOException, NotYetException {
+        boolean isDispensable = sound.stream().filter(report.voters()::contains).count()
+                > report.voters().size() / 2;
+        Path deleted = isDispensable ? repair.makeSpace() : null;
+        if (deleted == null) {
+            throw new NotYetException("for space: " + copy.shortage());
+        }
+        own = own != null && deleted.startsWith(own.folder()) ? null : own;
+        LOG.warn("deleted {}, as the disk has no space for both it and the repaired data", deleted);
+    }
+
+    private Repair commit(RepairPlan plan, @Nullable StoredSnapshot base, Map<Address, DonorReport> reports)
+            throws IOException {
+        boolean isReceived = base != null && base.equals(received);
+        if (!isReceived) {
+            Disk.deleteTree(snapshots);
+            Disk.makeFolders(snapshots);
+        }
+        if (base != null && !isReceived) {
+            base.linkInto(snapshots);
+            if (CopyMarker.exists(folder.raft().resolve("snapshot"))) {
+                CopyMarker.add(snapshots, base.id().getIndex());
+            }
+        }
+        writeMeta(plan, base == null ? 0 : base.id().getTerm());
+        DonorReport source = plan.source() == null ? null : reports.get(plan.source());
+        String action = isReceived
+                ? "copied the data of " + receivedFrom
+                : source == null
+                        ? "made its store anew from its log"
+                        : "made its store anew with the log of " + source.id();
+        return repair.commit(damage, action);
+    }
+
+    /** A vote for itself keeps it from voting for another in a term in which it may have voted. */
+    private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
+        Path meta = repair.part().resolve("meta");
+        Disk.makeFolders(meta);
+        long term = Math.max(plan.term(), Math.max(plan.last().getTerm(), snapshotTerm));
+        RaftMeta.Vote vote = remains.promises().vote();
+        String candidate = plan.keepsVote() && vote != null && vote.term() == term
+                ? vote.candidate()
+                : PeerIds.of(config.self().raft()).toString();
+        RaftMeta.write(meta, term, candidate);
+        AppliedFile.write(repair.part(), plan.applied());
+        MarksFile.read(
+                        folder.raft(),
+                        Objects.requireNonNull(folder.identity().formation()).id())
+                .write(repair.part());
+    }
+
+    /** Deletes what it has made, as the node goes on with its old data. */
+    public void abandon() throws IOException {
+        Disk.deleteTree(repair.part());
+    }
+
+    @Override
+    public void close() throws IOException {
+        remains.close();
+    }
+}

@@ -1,0 +1,94 @@
+package io.trivet.server.raft.repair;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.log.SalvagedLog;
+import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.storage.RaftMeta;
+import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.raft.storage.StoredSnapshot;
+import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
+import io.trivet.statemachine.command.DamagedException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What can still be read of a node's data. It changes no file.
+ *
+ * @param snapshot its newest, if all its files are sound and the replica was not outvoted; null otherwise
+ */
+record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snapshot) implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(Remains.class);
+
+    /** Reads the whole log, and the whole snapshot. */
+    static Remains of(Path raft, List<Damage> damages) throws IOException {
+        Set<Kind> kinds = damages.stream().map(Damage::kind).collect(Collectors.toSet());
+        long snapshotIndex = Snapshots.newestIn(raft.resolve("snapshot"));
+        StoredSnapshot snapshot = described(raft);
+        StoredSnapshot usable =
+                snapshot != null && !kinds.contains(Kind.OUTVOTED) && isSound(snapshot) ? snapshot : null;
+        RaftMeta.Vote vote = vote(raft);
+        LogId applied = AppliedFile.read(raft);
+        SalvagedLog log = SalvagedLog.open(raft.resolve("log"));
+        LogId last = kinds.contains(Kind.FORGOTTEN) ? null : last(log, snapshot);
+        long committed = Math.max(applied.getIndex(), snapshotIndex);
+        return new Remains(
+                new Promises(vote, last != null && last.getIndex() >= committed ? last : null, applied, committed),
+                log,
+                usable);
+    }
+
+    private static @Nullable StoredSnapshot described(Path raft) throws IOException {
+        try {
+            return StoredSnapshot.newestIn(raft.resolve("snapshot"));
+        } catch (DamagedException e) {
+            LOG.info("this node's own snapshot is of no use: {}", e.getMessage());
+            return null;
+        }
+    }
+
+    private static boolean isSound(StoredSnapshot snapshot) throws IOException {
+        try {
+            for (Part part : snapshot.manifest().parts()) {
+                snapshot.scrub(part);
+            }
+            return true;
+        } catch (DamagedException e) {
+            LOG.info("this node's own snapshot is of no use: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    static RaftMeta.@Nullable Vote vote(Path raft) throws IOException {
+        try {
+            return RaftMeta.read(raft.resolve("meta"));
+        } catch (DamagedException e) {
+            return null;
+        }
+    }
+
+    /** A snapshot of the leader replaces the log only after it is on disk, so either may be the later one. */
+    private static @Nullable LogId last(SalvagedLog log, @Nullable StoredSnapshot snapshot) throws IOException {
+        LogEntry entry = JRaftLogStorage.decode(log.read(log.lastIndex()));
+        LogId covered = snapshot == null ? new LogId(0, 0) : snapshot.id();
+        if (!log.hasEnd() || (entry == null && covered.getIndex() < log.lastIndex())) {
+            return null;
+        }
+        return entry == null || entry.getId().compareTo(covered) < 0 ? covered : entry.getId();
+    }
+
+    @Override
+    public void close() throws IOException {
+        log.close();
+    }
+}

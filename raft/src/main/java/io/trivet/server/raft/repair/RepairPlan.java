@@ -1,0 +1,84 @@
+package io.trivet.server.raft.repair;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.storage.RaftMeta;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a repaired node must have, so that it breaks no promise. Decision 0031 has the proof.
+ *
+ * <ul>
+ *   <li>If it knows its vote and its last entry, it keeps the vote. Its new log ends with that entry, or is another member's log that is
+ *       more up to date.
+ *   <li>Otherwise it needs the reports of all other voters. It takes the log that is most up to date, and the highest term, in which it
+ *       votes for no other.
+ * </ul>
+ *
+ * @param last the entry with which the new log ends
+ * @param source the member that has reported that entry; null if it is this node's own
+ * @param applied an entry up to that one which is committed
+ * @param term the lowest that the node may be in
+ * @param keepsVote whether its vote holds, if it stays in the term of that vote
+ */
+record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term, boolean keepsVote) {
+    /**
+     * @param reports of the other members, all made after this node's last message in Raft
+     * @throws NotYetException when they do not prove what this node may have promised
+     */
+    static RepairPlan make(Promises own, Map<Address, DonorReport> reports, Address self) throws NotYetException {
+        Mark mark = reports.values().stream().map(DonorReport::mark).reduce(Mark.NONE, Mark::and);
+        Map.Entry<Address, DonorReport> best = reports.entrySet().stream()
+                .filter(report -> report.getValue().runs())
+                .max(Comparator.comparing(report -> report.getValue().last()))
+                .orElse(null);
+        RaftMeta.Vote vote = own.vote();
+        LogId last = own.last();
+        if (vote != null && last != null && !mark.exceeds(new Position(vote.term(), last.getIndex()))) {
+            return best == null || best.getValue().last().compareTo(last) < 0
+                    ? new RepairPlan(last, null, own.applied(), vote.term(), true)
+                    : following(best, own, mark, vote.term(), true);
+        } else if (best == null) {
+            throw new NotYetException("for the other voters, as it may have forgotten what it promised them");
+        }
+        List<Address> silent = silentVoters(best.getValue(), reports, self);
+        if (!silent.isEmpty()) {
+            throw new NotYetException(
+                    "for the voters at " + silent + ", as it may have forgotten what it promised them");
+        } else if (best.getValue().voters().stream().allMatch(self::equals)) {
+            throw new NotYetException("in vain, as it is the only voter, and may have forgotten what it promised");
+        }
+        long term = reports.values().stream()
+                .mapToLong(DonorReport::term)
+                .reduce(vote == null ? 0 : vote.term(), Math::max);
+        return following(best, own, mark, term, false);
+    }
+
+    /** The newest log has the newest voters. */
+    private static List<Address> silentVoters(DonorReport best, Map<Address, DonorReport> reports, Address self) {
+        return best.voters().stream()
+                .filter(voter -> !voter.equals(self))
+                .filter(voter ->
+                        reports.get(voter) == null || !reports.get(voter).runs())
+                .toList();
+    }
+
+    private static RepairPlan following(
+            Map.Entry<Address, DonorReport> best, Promises own, Mark mark, long term, boolean keepsVote)
+            throws NotYetException {
+        DonorReport source = best.getValue();
+        long lastIndex = source.last().getIndex();
+        long committed = Math.max(own.committedIndex(), mark.applied());
+        if (lastIndex < committed) {
+            throw new NotYetException("for a member that has index " + committed + ", which it had applied");
+        }
+        // A leader may have sent this node entries that it never synced itself. That mark does not hold in a later
+        // term.
+        long least = mark.exceeds(new Position(term, lastIndex)) ? Math.max(term, mark.term()) + 1 : term;
+        LogId applied = source.applied().getIndex() > own.applied().getIndex() ? source.applied() : own.applied();
+        return new RepairPlan(source.last(), best.getKey(), applied, least, keepsVote);
+    }
+}

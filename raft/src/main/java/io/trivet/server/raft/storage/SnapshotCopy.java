@@ -1,0 +1,85 @@
+package io.trivet.server.raft.storage;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies another member's snapshot for a node whose Raft does not run. An attempt continues where the last one has ended, also after a
+ * restart. Used by one thread, which it blocks; any may ask for its {@link #loading}.
+ */
+public final class SnapshotCopy {
+    private final Scheduler scheduler;
+    private final PeerTransport transport;
+    private final Path snapshots;
+    private final DownloadGate gate;
+    private final PartialSnapshot partial;
+
+    /** @param snapshots the directory that receives it */
+    public SnapshotCopy(Scheduler scheduler, NodeConfig.Limits limits, PeerTransport transport, Path snapshots) {
+        this.scheduler = scheduler;
+        this.transport = transport;
+        this.snapshots = snapshots;
+        LogDisk disk = new LogDisk.OfFolder(snapshots);
+        InodeMonitor inodes = new InodeMonitor(scheduler, disk);
+        this.gate = new DownloadGate(
+                (loading, files) -> StorageSpace.downloadShortage(loading, files, 0, limits, disk, inodes.refresh()),
+                () -> 0);
+        this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(snapshots), gate);
+    }
+
+    public Loading loading() {
+        return partial.loading();
+    }
+
+    /** Why the rest does not fit on the disk; empty when it does. */
+    public String shortage() {
+        return gate.refusal().shortage();
+    }
+
+    /**
+     * Receives a snapshot, and deletes the one that was received before. Files that this one has are not sent again.
+     *
+     * @param uri as in {@link RaftStorage#offerSnapshot}
+     * @param last the one that was received before; it is returned if the member's is no newer
+     * @return null when there is a {@link #shortage}
+     * @throws RemotingException when the member does not send the rest
+     * @throws DamagedException when what it sends is damaged
+     */
+    public @Nullable StoredSnapshot receive(Address member, String uri, @Nullable StoredSnapshot last)
+            throws IOException, RemotingException, InterruptedException {
+        LeaderSnapshot offered = new LeaderSnapshot(
+                scheduler, uri, (request, timeout) -> transport.getFile(member, request, Duration.ofMillis(timeout)));
+        Path before = snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + Snapshots.newestIn(snapshots));
+        Path unnamed = snapshots.resolve("temp");
+        try {
+            SnapshotMeta meta = offered.meta();
+            SnapshotChecksum.verify(meta, unnamed);
+            if (last != null && meta.getLastIncludedIndex() <= last.id().getIndex()) {
+                return last;
+            }
+            CheckpointManifest manifest = partial.receive(offered, OwnSnapshot.in(before.resolve(Snapshots.FOLDER)));
+            Disk.deleteTree(unnamed);
+            partial.moveTo(unnamed.resolve(Snapshots.FOLDER), manifest);
+            Disk.deleteTree(before);
+            StoredSnapshot.complete(unnamed, meta, manifest);
+            return StoredSnapshot.newestIn(snapshots);
+        } catch (DownloadGate.NoSpaceException e) {
+            return null;
+        } finally {
+            partial.pause();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.trivet.server.folder;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.config.ConfigLoader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RepairFolderTest {
+    private static final Damage DAMAGE = Damage.of(Damage.Kind.LOG, "a \"bit\"");
+
+    @TempDir
+    private Path root;
+
+    private DataFolder folder;
+    private RepairFolder repair;
+
+    @BeforeEach
+    void open() throws Exception {
+        folder = DataFolder.open(ConfigLoader.load(null, List.of("data_dir=" + root)));
+        repair = new RepairFolder(folder);
+    }
+
+    @AfterEach
+    void close() {
+        folder.close();
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(root.resolve(file).getParent());
+        Files.writeString(root.resolve(file), text);
+    }
+
+    private Repair repair() throws IOException {
+        write("store/table", "old");
+        write("store.incoming/table", "old");
+        write("raft/log/file", "old");
+        folder.damage().add(DAMAGE);
+        write("repair.part/log/file", "new");
+        return repair.commit(DAMAGE, "did it");
+    }
+
+    /** The names are put back from the last that was moved. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "store.incoming", "store.incoming store", "store.incoming store raft"})
+    void when_aCrashInterruptsTheSwap_then_theNextStartFinishesIt(String notMoved) throws IOException {
+        Repair done = repair();
+        Path aside = root.resolve(done.aside());
+        Files.move(folder.raft(), root.resolve("repair"));
+        for (String name : notMoved.isEmpty() ? List.<String>of() : List.of(notMoved.split(" "))) {
+            Files.move(aside.resolve(name), root.resolve(name));
+        }
+
+        repair.recover();
+
+        assertEquals("new", Files.readString(root.resolve("raft/log/file")));
+        assertEquals("old", Files.readString(aside.resolve("raft/log/file")));
+        assertEquals("old", Files.readString(aside.resolve("store/table")));
+        assertFalse(Files.exists(folder.store()) || Files.exists(root.resolve("store.incoming")));
+        assertEquals(List.of(), folder.damage().read());
+        assertEquals(List.of(done), RepairHistory.read(folder.raft()));
+    }
+
+    @Test
+    void when_spaceIsShort_then_theLogAndTheLastDirectoryAsideStay() throws IOException {
+        Repair first = repair();
+        Repair last = repair();
+        write("store/table", "");
+        write("raft/snapshot/snapshot_7/store/table", "");
+        write("aside-20250102T030405Z/of-a-restore", "");
+
+        List<Path> deleted = new ArrayList<>();
+        for (Path next; (next = repair.makeSpace()) != null; ) {
+            deleted.add(root.relativize(next));
+        }
+
+        assertEquals(
+                List.of(Path.of(first.aside()), Path.of("store"), Path.of("raft/snapshot/snapshot_7/store")), deleted);
+        assertTrue(Files.exists(root.resolve(last.aside())));
+    }
+
+    @Test
+    void when_theNoteIsDamaged_then_itCountsAsTheWorst() throws IOException {
+        write("raft/damaged", "[{");
+
+        assertEquals(
+                List.of(Damage.Kind.FORGOTTEN, Damage.Kind.OUTVOTED),
+                folder.damage().read().stream().map(Damage::kind).toList());
+    }
+}

@@ -1,0 +1,103 @@
+package io.trivet.server.raft.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.Settings;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
+import io.trivet.server.raft.peer.Integrity.Check;
+import io.trivet.server.raft.peer.Integrity.Verdict;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.statemachine.command.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class CheckScheduleTest {
+    private final ManualScheduler clock = new ManualScheduler();
+    private Duration cost = Duration.ofMillis(1);
+    private int level = Level.SIXTH_RELEASE;
+    private int proposed;
+    private final CheckSchedule schedule = new CheckSchedule(clock, () -> cost, (command, deadline) -> {
+        proposed++;
+        return new CompletableFuture<>();
+    });
+
+    private static MemberView member(long applied, long checked, String digest) {
+        Check check = new Check(
+                checked, false, checked > 0 && digest.isEmpty(), Loading.NONE, digest, false, Verdict.UNKNOWN);
+        MemberStatus status = new MemberStatus(
+                Role.FOLLOWER,
+                1,
+                "a",
+                applied,
+                applied,
+                0,
+                "",
+                1,
+                1,
+                "",
+                Loading.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                new Integrity(check, false, null));
+        return new MemberView(Settings.member("a", "a:1", "a:2"), false, status, 0);
+    }
+
+    /** After how many seconds a check is proposed; negative for none within an hour. */
+    private int secondsToCheck(MemberView... members) {
+        int before = proposed;
+        for (int second = 1; second <= 3600; second++) {
+            clock.advance(Duration.ofSeconds(1));
+            schedule.update(new ClusterStatus("a", 1, 0, level, List.of(members)));
+            if (proposed > before) {
+                return second;
+            }
+        }
+        return -1;
+    }
+
+    @Test
+    void when_nothingWasApplied_then_anIdleClusterStaysIdle() {
+        assertEquals(-1, secondsToCheck(member(9, 9, "d"), member(9, 9, "d")));
+    }
+
+    @Test
+    void when_clientsWrite_then_checksTakeAHundredthOfTheTime() {
+        assertEquals(10, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+        cost = Duration.ofSeconds(3);
+        assertEquals(300, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+    }
+
+    @Test
+    void when_aMemberHasStarted_then_aCheckFollowsOnceItHasPassedTheLast() {
+        cost = Duration.ofHours(1);
+        assertEquals(1, secondsToCheck(member(9, 9, "d"), member(9, 0, "")));
+        assertEquals(-1, secondsToCheck(member(9, 9, "d"), member(5, 0, "")));
+    }
+
+    @Test
+    void when_aMemberStillReadsOrIsTooOld_then_noCheckBegins() {
+        assertEquals(-1, secondsToCheck(member(20, 9, ""), member(20, 0, "")));
+        level = Level.FIFTH_RELEASE;
+        assertEquals(-1, secondsToCheck(member(20, 0, ""), member(20, 0, "")));
+    }
+
+    @Test
+    void when_aNodeScrubs_then_twoPassesTakeSecondsForMegabytesAndHoursForTenGigabytes() {
+        assertEquals(Duration.ofSeconds(10), Scrubber.pause(30 << 20, 30 << 20));
+        long storeAndSnapshot = 20L << 30;
+        assertTrue(Scrubber.pause(storeAndSnapshot, storeAndSnapshot)
+                        .multipliedBy(2)
+                        .toHours()
+                < 24);
+    }
+}

@@ -1,0 +1,94 @@
+package io.trivet.server.http.etcd;
+
+import io.trivet.etcd.HashKVRequest;
+import io.trivet.etcd.HashKVResponse;
+import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.etcd.rpc.EtcdMethods;
+import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.ListService;
+import io.trivet.server.service.RangeReader;
+import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.statemachine.checkpoint.Sha256;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.list.ListResult;
+import io.trivet.statemachine.storage.RecordFields;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** {@code Maintenance/HashKV}: a checksum of all records at a revision, which equal replicas agree on. It is not etcd's number. */
+final class HashCall {
+    private static final long PART_BYTES = 1 << 20;
+
+    private final ListService lists;
+    private final ClusterService cluster;
+    private final AnswerHeaders headers;
+
+    HashCall(Services services, AnswerHeaders headers) {
+        this.lists = services.lists();
+        this.cluster = services.cluster();
+        this.headers = headers;
+    }
+
+    void addTo(EtcdMethods methods) {
+        methods.add(
+                new Signature(
+                        "etcdserverpb.Maintenance/HashKV",
+                        List.of("/v3/maintenance/hashkv"),
+                        Rule.OPERATE,
+                        false,
+                        EtcdApi.REST),
+                HashKVRequest.getDefaultInstance(),
+                this::hash);
+    }
+
+    /** A node that can catches up first, so that all have the same revision when no client writes. */
+    private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked) {
+        Consistency consistency = cluster.readiness().ok() ? Consistency.LINEARIZABLE : Consistency.STALE;
+        ReadOptions options =
+                new ReadOptions(consistency, null, 0, Math.max(0, asked.getRevision()), request.timeout());
+        return lists.read(KeyRange.ALL, RangeFilter.ALL, options, request.executor(), reader -> hash(reader, options))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<HashKVResponse> hash(RangeReader reader, ReadOptions options) {
+        long compacted = lists.compactedRevision();
+        return reader.sum(
+                        lists.parts(),
+                        PART_BYTES,
+                        options.timeout(),
+                        part -> part.records().stream()
+                                .mapToLong(HashCall::checksum)
+                                .sum())
+                .whenComplete((sum, failure) -> reader.close())
+                .thenApply(sum -> HashKVResponse.newBuilder()
+                        .setHeader(headers.at(reader.newest()))
+                        .setHash(sum.intValue())
+                        .setCompactRevision(compacted == 0 ? -1 : compacted)
+                        .setHashRevision(options.revision() == 0 ? reader.newest() : options.revision())
+                        .build());
+    }
+
+    /** A cryptographic one, as sums of CRCs would hide values that two keys have swapped. */
+    private static long checksum(ListResult.Found record) {
+        RecordFields fields = record.fields();
+        MessageDigest digest = Sha256.digest();
+        digest.update(ByteBuffer.allocate(Integer.BYTES + 4 * Long.BYTES)
+                .putInt(record.key().length)
+                .putLong(fields.createRevision())
+                .putLong(fields.modRevision())
+                .putLong(fields.version())
+                .putLong(fields.lease())
+                .flip());
+        digest.update(record.key());
+        digest.update(fields.bytes(), fields.valueStart(), fields.valueLength());
+        return ByteBuffer.wrap(digest.digest()).getInt();
+    }
+}

@@ -1,0 +1,62 @@
+package io.trivet.statemachine;
+
+import io.trivet.statemachine.checkpoint.Sha256;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Database.View;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** SHA-256 over all rows of all families of a view, in steps. It does not depend on the files that have the rows. One thread. */
+final class RowDigest {
+    private final View view;
+    private final MessageDigest digest = Sha256.digest();
+    private final Queue<Family> families = new ArrayDeque<>(List.of(Family.values()));
+
+    /** The next row of the first of these families; null before it is begun. */
+    private byte @Nullable [] next;
+
+    private long bytes;
+
+    RowDigest(View view) {
+        this.view = view;
+    }
+
+    /** Reads about so many more bytes. Returns the digest once all rows are read, and null before. */
+    byte @Nullable [] advance(long moreBytes) {
+        long end = bytes + moreBytes;
+        for (; !families.isEmpty(); families.remove(), next = null) {
+            Family family = families.element();
+            if (next == null
+                    && family != Family.VALUES) { // a store without long values has the digest of earlier releases
+                update(family.rocksName());
+            }
+            try (Cursor rows = view.rows(family, next == null ? new byte[0] : next, null)) {
+                for (; rows.hasRow(); rows.next()) {
+                    if (bytes >= end) {
+                        next = rows.key();
+                        return null;
+                    }
+                    bytes += update(rows.key()) + update(rows.value());
+                }
+            }
+        }
+        return digest.digest();
+    }
+
+    /** Returns how many bytes these are. */
+    private long update(byte[] part) {
+        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, part.length));
+        digest.update(part);
+        return part.length;
+    }
+
+    /** Of the keys and values that were read. */
+    long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,109 @@
+package io.trivet.statemachine.disk;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Reads a file from the disk itself (O_DIRECT): the page cache may still have a sound copy of what the disk has damaged. Reads as usual
+ * where the file system does not allow that. A thread has one such stream open at a time. An interrupt closes it.
+ */
+public final class UncachedStream extends InputStream {
+    /** A multiple of the block size of all common file systems. */
+    private static final int ALIGNMENT = 64 << 10;
+
+    private static final int BUFFER_BYTES = 256 << 10;
+    private static final OpenOption DIRECT = direct();
+
+    /** Only a garbage collection would free one for each file, and an idle node has hardly any. */
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_BYTES + ALIGNMENT)
+                    .alignedSlice(ALIGNMENT)
+                    .slice(0, BUFFER_BYTES));
+
+    private final FileChannel file;
+    private final ByteBuffer buffer = BUFFER.get().limit(0);
+    private long position;
+
+    private UncachedStream(FileChannel file) {
+        this.file = file;
+    }
+
+    /** The compiler warns of each use of this class by its name, and that cannot be suppressed. */
+    private static OpenOption direct() {
+        try {
+            return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+        } catch (ReflectiveOperationException e) {
+            return StandardOpenOption.READ;
+        }
+    }
+
+    public static UncachedStream open(Path file) throws IOException {
+        try {
+            return begin(FileChannel.open(file, StandardOpenOption.READ, DIRECT));
+        } catch (IOException | UnsupportedOperationException e) { // a real failure comes again
+            if (e instanceof IOException failure && Disk.isUnreadable(failure)) {
+                throw failure;
+            }
+            return begin(FileChannel.open(file));
+        }
+    }
+
+    /** Some file systems refuse only the first read. */
+    private static UncachedStream begin(FileChannel file) throws IOException {
+        UncachedStream stream = new UncachedStream(file);
+        try {
+            stream.hasMore();
+            return stream;
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** The whole of a short file. */
+    public static byte[] readAll(Path file) throws IOException {
+        try (UncachedStream in = open(file)) {
+            return in.readAllBytes();
+        }
+    }
+
+    /** A read may end anywhere, and the next one must begin at a block. */
+    private boolean hasMore() throws IOException {
+        if (!buffer.hasRemaining()) {
+            int offset = (int) (position % ALIGNMENT);
+            file.read(buffer.clear(), position - offset);
+            buffer.flip().position(Math.min(offset, buffer.limit()));
+            position += buffer.remaining();
+        }
+        return buffer.hasRemaining();
+    }
+
+    @Override
+    public int read() throws IOException {
+        return hasMore() ? Byte.toUnsignedInt(buffer.get()) : -1;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        if (length == 0) {
+            return 0;
+        } else if (!hasMore()) {
+            return -1;
+        }
+        int bytes = Math.min(length, buffer.remaining());
+        buffer.get(into, offset, bytes);
+        return bytes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}
