@@ -10,6 +10,7 @@ import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
 import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.SoundnessProbe;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.ExpiryCheck;
 import io.trivet.torture.fault.FaultEvent;
@@ -168,9 +169,11 @@ final class TortureRun {
             checks.put("every node shows every key", readAll(cluster));
             List<Watcher> watchers = load.watchers();
             checks.put("no node fails more than its faults excuse", faults.violations());
+            List<String> unsound = unsound(cluster);
             checks.put(
                     "all replicas hold the same, byte for byte",
-                    new Replicas(cluster, options.report()).compareAndKill());
+                    unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
+            checks.put("no node reports damage that no fault has done", faults.falseAlarms());
             problems.addAll(faults.problems());
             problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
             check(load, watchers, leaders.leaderSpans(), faults.events(), end);
@@ -197,6 +200,23 @@ final class TortureRun {
         } catch (IllegalStateException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The nodes that do not pass their own check. */
+    private static List<String> unsound(LocalCluster cluster) {
+        List<String> unsound = new ArrayList<>();
+        for (NodeProcess node : cluster.nodes()) {
+            SoundnessProbe probe = new SoundnessProbe(node);
+            try {
+                Poll.until(node + " is sound", LIVENESS, () -> !node.alive() || probe.isSound());
+            } catch (IllegalStateException e) {
+                unsound.add(e.getMessage() + "; its log ends:\n" + node.logTail());
+            }
+        }
+        cluster.nodes().stream()
+                .filter(node -> !node.alive())
+                .forEach(node -> unsound.add(node + " has exited; its log ends:\n" + node.logTail()));
+        return unsound;
     }
 
     private void progress(long elapsed, LeaderWatch leaders, FaultRunner faults) {

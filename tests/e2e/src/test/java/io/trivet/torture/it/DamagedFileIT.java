@@ -96,7 +96,36 @@ class DamagedFileIT {
             assertExits(damaged, STORAGE_FAILED, ".blob");
 
             damaged.start(); // as a service manager does
-            assertExits(damaged, STORAGE_FAILED, ".blob");
+            assertEquals(VALUE, get(damaged, KEY));
+            String status = trivet(sound, "status").checked().output();
+            assertTrue(status.matches("(?s).*node1 found damage at .*[.]blob.*TrivetNodeRepaired.*"), status);
+            assertEquals(
+                    3,
+                    trivet(sound, "check")
+                            .checked()
+                            .output()
+                            .lines()
+                            .filter(line -> line.contains(" sound ("))
+                            .count());
+        }
+    }
+
+    @Test
+    void when_aCheckFindsDamage_then_itNamesTheMember() {
+        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("damaged-check", 3))) {
+            NodeProcess damaged = cluster.nodes().get(0);
+            put(damaged, KEY, VALUE);
+            assertEquals(VALUE, get(damaged, KEY));
+            Path log = damaged.dataDir().resolve("raft/log/0000000001.segment");
+            DataFiles.flip(log, VALUE.length() / 2, 0);
+
+            Tool check = trivet(cluster.nodes().get(1), "check");
+
+            assertEquals(NO_NODE, check.exitCode(), check::toString);
+            assertTrue(
+                    check.output().matches("(?s)node1 +(damaged|not checked): .*node2 +sound.*node3 +sound.*"),
+                    check::toString);
+            assertExits(damaged, STORAGE_FAILED, "segment is damaged");
         }
     }
 
@@ -109,7 +138,9 @@ class DamagedFileIT {
     /** Its snapshot has the digest from before the damage. */
     @Test
     void when_aRestartedLeaderTakesASnapshotOfDamage_then_itExitsAndSendsItToNobody() {
-        ClusterSpec spec = ClusterSpec.of("damaged-restarted", 3).with("raft.snapshot_log_entries", "20");
+        ClusterSpec spec = ClusterSpec.of("damaged-restarted", 3)
+                .with("raft.snapshot_log_entries", "20")
+                .with("storage.repair", "false");
         try (LocalCluster cluster = Clusters.start(spec)) {
             NodeProcess damaged = cluster.nodes().get(0);
             NodeProcess other = cluster.nodes().get(1);
@@ -135,7 +166,9 @@ class DamagedFileIT {
     /** The new member has no vote yet, so the others need that of the damaged leader. */
     @Test
     void when_theLeadersSnapshotIsDamaged_then_aNewMemberGetsAnother(@TempDir Path folder) throws IOException {
-        ClusterSpec spec = ClusterSpec.of("damaged-snapshot", 3).with("raft.snapshot_log_entries", "20");
+        ClusterSpec spec = ClusterSpec.of("damaged-snapshot", 3)
+                .with("raft.snapshot_log_entries", "20")
+                .with("storage.repair", "false");
         try (LocalCluster cluster = Clusters.start(spec)) {
             NodeProcess damaged = cluster.nodes().get(0);
             NodeProcess other = cluster.nodes().get(1);
@@ -163,18 +196,20 @@ class DamagedFileIT {
     }
 
     @Test
-    void when_theVoteOrTheIdentityIsDamagedOrUnreadable_then_theNodeDoesNotStart() throws IOException {
+    void when_bothCopiesOfVoteOrIdentityAreDamagedOrUnreadable_then_theOnlyNodeDoesNotStart() throws IOException {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("damaged-vote", 1))) {
             NodeProcess node = cluster.nodes().get(0);
             Path vote = node.dataDir().resolve("raft/meta/raft_meta");
             Path identity = node.dataDir().resolve("node.json");
             node.kill9();
 
-            DataFiles.flip(
-                    vote, Files.readString(vote, StandardCharsets.ISO_8859_1).indexOf('\b') + 1, 2); // the term
+            int term = Files.readString(vote, StandardCharsets.ISO_8859_1).indexOf('\b') + 1;
+            DataFiles.flip(vote, term, 2);
+            DataFiles.flip(vote, 4096 + term, 2);
             node.start();
             assertExits(node, STORAGE_FAILED, "raft_meta is damaged");
 
+            Files.delete(node.dataDir().resolve("node.json.copy"));
             DataFiles.flip(identity, Files.readString(identity).indexOf("\"instance\" : \"") + 20, 0);
             node.start();
             assertExits(node, UNUSABLE, "node.json is damaged");

@@ -234,15 +234,13 @@ class FaultsIT {
     }
 
     @Test
-    void when_aBitIsFlipped_then_theNodeRefusesOrServesAndIsReplaced() {
+    void when_aBitOfTheLogIsFlipped_then_theNodeRepairsItself() {
         Fault flip = FaultChoice.named(List.of("bitflip")).possible().get(0);
         serves("flip", cluster.nodes());
         List<FaultEvent> events = run(flip, Target.FOLLOWER);
         System.out.println("  " + events);
         assertEquals(1, events.size(), events::toString);
-        assertTrue(
-                events.get(0).note().matches("bit [0-7] of byte .*; (served on|ended with exit code [46]).*"),
-                events::toString);
+        assertTrue(events.get(0).note().matches("bit [0-7] of byte [0-9]+ of raft/log/.*"), events::toString);
     }
 
     /** Strikes of one fault at the same moment, of which none may fail or find a violation. */

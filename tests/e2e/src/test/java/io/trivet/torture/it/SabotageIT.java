@@ -40,6 +40,14 @@ class SabotageIT {
         assertFound(sabotage, 1, seconds, "", faults);
     }
 
+    @ParameterizedTest
+    @Tag("release:sabotage-repair")
+    @CsvSource({"votes-too-early, forgetting, 22, linearizable", "different-replica, none, 3, no node reports damage"})
+    void when_aNodeVotesTooEarlyOrAReplicaDiffers_then_tortureFindsAViolation(
+            String sabotage, String faults, int seconds, String check) {
+        assertFound(sabotage, 1, seconds, check, faults);
+    }
+
     /** It shows only if a node stops during a round. One that is starved stops ten times a second. */
     @Test
     @Tag("release:sabotage-pause")

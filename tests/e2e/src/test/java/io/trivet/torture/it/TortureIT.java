@@ -66,14 +66,15 @@ class TortureIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"older-copy", "bitflip-lead"})
+    @ValueSource(strings = {"older-copy", "bitflip-lead", "bad-disk", "two-damaged", "forgetting"})
     @Tag("release:disks")
     void when_aNodeForgetsOrADamagedOneLeads_then_everyCheckHolds(String fault) throws Exception {
         Path report = torture(Seed.announce("TortureIT", 1), "--seconds", "23", "--faults", fault);
 
         assertTrue(
                 Files.readString(report.resolve("report.html"))
-                        .matches("(?s).*it (has exited|ran on).*|(?s).*has replaced its data.*"),
+                        .matches(
+                                "(?s).*(it has exited|has replaced its data|has repaired itself|has logged no repair).*"),
                 "the fault did not strike");
     }
 

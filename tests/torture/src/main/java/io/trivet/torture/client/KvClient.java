@@ -1,5 +1,7 @@
 package io.trivet.torture.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -248,6 +250,25 @@ public final class KvClient implements RecordCalls {
     /** {@code POST /v1/cluster/leader}: asks for a transfer of leadership. */
     public Reply transferLeader(String to) {
         return send(post("/v1/cluster/leader", Map.of("to", to), null)).join();
+    }
+
+    /** Has all members read their files and compare their replicas. Returns the index of that check; empty when it has not begun. */
+    public Optional<Long> check() {
+        return send(post("/v1/cluster/check", Map.of(), null)).join() instanceof Reply.Answered answer && answer.ok()
+                ? Optional.of(answer.json().path("index").asLong())
+                : Optional.empty();
+    }
+
+    /** What {@code GET /v1/cluster} says of a member; a missing node when there is no response. */
+    public JsonNode member(String id) {
+        if (probe("/v1/cluster") instanceof Reply.Answered answer && answer.ok()) {
+            for (JsonNode member : answer.json().path("members")) {
+                if (member.path("id").asText().equals(id)) {
+                    return member;
+                }
+            }
+        }
+        return MissingNode.getInstance();
     }
 
     /** {@code PUT /v1/cluster/members/{id}}: the member never votes from now on. */

@@ -27,6 +27,7 @@ public final class FaultRunner implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Casualties casualties;
+    private final Alarms alarms = new Alarms();
     private final CountDownLatch stop = new CountDownLatch(1);
     private final long start = System.nanoTime();
     private final Queue<FaultEvent> events = new ConcurrentLinkedQueue<>();
@@ -98,6 +99,11 @@ public final class FaultRunner implements AutoCloseable {
         return List.copyOf(violations);
     }
 
+    /** See {@link Alarms}. */
+    public List<String> falseAlarms() {
+        return alarms.unexcused(cluster.nodes());
+    }
+
     /** Causes no more faults; the threads end soon. */
     @Override
     public void close() {
@@ -108,7 +114,7 @@ public final class FaultRunner implements AutoCloseable {
         if (stopsWithin(planned.at().minusNanos(System.nanoTime() - start))) {
             return;
         }
-        Injection injection = new Injection(cluster, planned, casualties, stop, violations::add);
+        Injection injection = new Injection(cluster, planned, casualties, alarms, stop, violations::add);
         long begin = System.nanoTime();
         try {
             planned.fault().strike(injection);

@@ -5,7 +5,9 @@ import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -26,22 +28,26 @@ public final class Injection {
     private final LocalCluster cluster;
     private final FaultPlan.Planned planned;
     private final Casualties casualties;
+    private final Alarms alarms;
     private final CountDownLatch stop;
     private final Consumer<String> violations;
     private final Random random;
     private final List<NodeProcess> taken = new ArrayList<>();
     private final List<NodeProcess> hit = new ArrayList<>();
+    private final Map<NodeProcess, Integer> damagedAtLine = new HashMap<>();
     private final List<String> notes = new ArrayList<>();
 
     Injection(
             LocalCluster cluster,
             FaultPlan.Planned planned,
             Casualties casualties,
+            Alarms alarms,
             CountDownLatch stop,
             Consumer<String> violations) {
         this.cluster = cluster;
         this.planned = planned;
         this.casualties = casualties;
+        this.alarms = alarms;
         this.stop = stop;
         this.violations = violations;
         this.random = new Random(planned.seed());
@@ -106,6 +112,17 @@ public final class Injection {
         if (!casualties.mayLoseData(node)) {
             throw new Skipped("as many nodes are without their data as a majority can do without");
         }
+    }
+
+    /** From now until this fault ends, the node may say that its data is damaged. */
+    public void damages(NodeProcess node) {
+        damagedAtLine.putIfAbsent(node, node.logLines().size());
+    }
+
+    /** The lines that a node has logged since {@link #damages}. */
+    public List<String> linesSinceDamage(NodeProcess node) {
+        List<String> lines = node.logLines();
+        return lines.subList(damagedAtLine.getOrDefault(node, lines.size()), lines.size());
     }
 
     /** Releases one of the nodes of {@link #take} for other faults, before this one ends. */
@@ -197,6 +214,7 @@ public final class Injection {
     }
 
     void release() {
+        damagedAtLine.forEach(alarms::excuse);
         casualties.release(taken);
     }
 }

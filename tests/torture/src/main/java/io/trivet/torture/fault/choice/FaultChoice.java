@@ -3,12 +3,14 @@ package io.trivet.torture.fault.choice;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
-import io.trivet.torture.fault.disk.BitFlip;
 import io.trivet.torture.fault.disk.DamagedLeader;
 import io.trivet.torture.fault.disk.DiskFull;
 import io.trivet.torture.fault.disk.DiskHang;
+import io.trivet.torture.fault.disk.FileDamage;
+import io.trivet.torture.fault.disk.Forgetting;
 import io.trivet.torture.fault.disk.OlderCopy;
 import io.trivet.torture.fault.disk.Replace;
+import io.trivet.torture.fault.disk.TwoDamaged;
 import io.trivet.torture.fault.network.BridgeLinks;
 import io.trivet.torture.fault.network.Flap;
 import io.trivet.torture.fault.network.OneWay;
@@ -55,7 +57,10 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             new DiskHang(),
             new Handover(),
             new Replace(),
-            new BitFlip(),
+            FileDamage.BIT_FLIP,
+            FileDamage.BAD_DISK,
+            new TwoDamaged(),
+            new Forgetting(),
             new DamagedLeader(),
             new OlderCopy(),
             ClockShift.MINUTES,

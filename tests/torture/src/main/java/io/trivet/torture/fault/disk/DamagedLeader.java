@@ -5,19 +5,17 @@ import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
-import io.trivet.torture.fault.process.SnapshotInstall;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * Flips a bit in a table file of a node, and has that node lead while another one needs a snapshot. The damaged node may exit with the code
- * for failed storage, and is replaced in the end. No other node may exit, and in the end all replicas are equal.
+ * for failed storage, and repairs itself. No other node may exit, and in the end all replicas are equal.
  */
 public final class DamagedLeader extends DataFault {
 
     private static final String RESTARTED = "with a restart";
-    private static final int STORAGE_FAILED = 6;
     private static final String SAVED = "saved a snapshot";
     private static final int SNAPSHOTS = 2;
     private static final Duration LEAD = Duration.ofSeconds(5);
@@ -36,7 +34,7 @@ public final class DamagedLeader extends DataFault {
 
     @Override
     public ClusterSpec prepare(ClusterSpec spec) {
-        return new SnapshotInstall().prepare(spec);
+        return FileDamage.BIT_FLIP.prepare(spec);
     }
 
     @Override
@@ -61,6 +59,7 @@ public final class DamagedLeader extends DataFault {
         if (restarts) {
             damaged.kill9();
         }
+        injection.damages(damaged);
         flip(injection, damaged);
         if (restarts) {
             damaged.start();
@@ -71,16 +70,7 @@ public final class DamagedLeader extends DataFault {
         injection.bringBack(behind);
         injection.release(behind);
 
-        if (damaged.alive()) {
-            injection.note("it ran on");
-            damaged.kill9();
-        } else if (damaged.exitStatus().getAsInt() != STORAGE_FAILED) {
-            injection.violation(
-                    damaged, "ended with exit code " + damaged.exitStatus().getAsInt());
-        } else {
-            injection.note("it has exited");
-        }
-        replace(injection, damaged);
+        Supervisor.awaitRepair(injection, List.of(damaged), false);
     }
 
     /** In the first half of the file, where its rows are. The last snapshot has the same file, unless the store has compacted it since. */

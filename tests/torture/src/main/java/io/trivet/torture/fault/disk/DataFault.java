@@ -7,11 +7,13 @@ import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
-/** A fault that costs a node its data. The node is then replaced in the documented way. */
+/** A fault that costs a node its data. The node then repairs itself, or is replaced in the documented way. */
 abstract class DataFault implements Fault {
 
+    private static final int VOTERS = 3;
     private static final Duration COMMAND = Duration.ofSeconds(30);
 
     /** For each of the two steps: other faults may keep the cluster from a majority for long. */
@@ -27,6 +29,21 @@ abstract class DataFault implements Fault {
     @Override
     public final boolean takesData() {
         return true;
+    }
+
+    /**
+     * Takes all nodes, and returns the voters in random order.
+     *
+     * @throws Injection.Skipped unless there are three
+     */
+    static List<NodeProcess> takeThreeVoters(Injection injection) {
+        List<NodeProcess> all = injection.cluster().nodes();
+        if (injection.cluster().voters() != VOTERS || injection.take().size() < all.size()) {
+            throw new Injection.Skipped("it needs three voters, and all nodes");
+        }
+        List<NodeProcess> voters = new ArrayList<>(all.subList(0, VOTERS));
+        Collections.shuffle(voters, injection.random());
+        return voters;
     }
 
     /**

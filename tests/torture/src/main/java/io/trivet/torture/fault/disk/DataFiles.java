@@ -1,5 +1,6 @@
 package io.trivet.torture.fault.disk;
 
+import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,11 +12,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Damages a node's files, and puts them back to an earlier state. Stateless. */
 public final class DataFiles {
+
+    private static final List<String> WITHOUT_DATA = List.of("LOG", "OPTIONS", "IDENTITY");
 
     private DataFiles() {}
 
@@ -27,6 +31,34 @@ public final class DataFiles {
                     .max(Comparator.comparingLong(file -> file.toFile().length()));
         } catch (IOException e) {
             return Optional.empty(); // a snapshot may be replaced at any time
+        }
+    }
+
+    /** The files at a path that have data, ordered by name; some of RocksDB's have none. */
+    static List<Path> withData(Path path) {
+        try (Stream<Path> tree = Files.exists(path) ? Files.walk(path) : Stream.empty()) {
+            return tree.filter(
+                            file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+                    .filter(file ->
+                            WITHOUT_DATA.stream().noneMatch(file.getFileName().toString()::startsWith))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The size of a file without the zeros at its end. */
+    public static int usedBytes(Path file) {
+        try {
+            byte[] bytes = Files.readAllBytes(file);
+            int used = bytes.length;
+            while (used > 0 && bytes[used - 1] == 0) {
+                used--;
+            }
+            return used;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -61,6 +93,15 @@ public final class DataFiles {
         try {
             Files.move(copy(node), node.dataDir());
             DurableData.keepAll(node.dataDir());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Deletes the log, the vote and the snapshots of a node that does not run. */
+    static void loseRaft(NodeProcess node) {
+        try {
+            LocalCluster.deleteTree(node.dataDir().resolve("raft"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,104 +1,89 @@
 package io.trivet.torture.fault.disk;
 
+import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
-import java.io.IOException;
+import io.trivet.torture.fault.process.SnapshotInstall;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Flips one bit in a stopped node's data. After that, the node must either refuse to start, with the exit code for an
- * unusable folder or storage, or serve nothing wrong. A flipped bit that has not been read yet goes unnoticed, so the
- * node is replaced in the end in both cases.
- */
-public final class BitFlip extends DataFault {
+/** Damages a random file of a node, which runs or is stopped. The node must serve nothing wrong, and repair itself without an operator. */
+public final class FileDamage extends DataFault {
+    public static final FileDamage BIT_FLIP = new FileDamage("bitflip", List.of(Harm.BIT));
+    public static final FileDamage BAD_DISK = new FileDamage("bad-disk", List.of(Harm.SECTOR, Harm.CUT, Harm.LOST));
 
-    private static final int UNUSABLE_FOLDER = 4;
-    private static final int STORAGE_FAILED = 6;
-    private static final Duration START = Duration.ofSeconds(60);
-    private static final List<String> WITHOUT_DATA = List.of("LOG", "OPTIONS", "IDENTITY");
-    private static final String LOG = "raft/log";
-    private static final String STORE = "store";
-    private static final String SNAPSHOT = "raft/snapshot";
+    /** The large parts are listed twice, so that they are hit more often. */
+    private static final List<String> PARTS = List.of(
+            "raft/log", "store", "raft/snapshot", "raft/log", "store", "raft/snapshot", "raft/meta", "node.json");
+
+    private final String name;
+    private final List<Harm> harms;
+
+    private FileDamage(String name, List<Harm> harms) {
+        this.name = name;
+        this.harms = harms;
+    }
 
     @Override
     public String name() {
-        return "bitflip";
+        return name;
     }
 
     @Override
     public List<Variant> variants() {
-        List<Variant> variants = new ArrayList<>();
-        for (String part : List.of(LOG, STORE, SNAPSHOT)) {
-            variants.add(Variant.of(Target.LEADER, part, 500, 2000));
-            variants.add(Variant.of(Target.FOLLOWER, part, 500, 2000));
-        }
-        return variants;
+        return PARTS.stream()
+                .flatMap(part ->
+                        Stream.of(Variant.of(Target.LEADER, part, 0, 500), Variant.of(Target.FOLLOWER, part, 0, 500)))
+                .toList();
+    }
+
+    @Override
+    public ClusterSpec prepare(ClusterSpec spec) {
+        return Supervisor.prepare(new SnapshotInstall().prepare(spec));
     }
 
     @Override
     public void strike(Injection injection) {
+        if (injection.cluster().voters() < 2) {
+            throw new Injection.Skipped("a single voter has no other to repair itself from");
+        }
         NodeProcess node = injection.takeWithData();
-        node.kill9();
-        flip(injection, node.dataDir());
-        node.start();
-        Poll.until(
-                node + " starts or refuses to",
-                START,
-                () -> !node.alive() || node.client().ready());
-        injection.hold();
-        if (node.exitStatus().isEmpty()) {
-            injection.note("served on");
+        Harm harm = harms.get(injection.random().nextInt(harms.size()));
+        boolean runs = injection.random().nextBoolean();
+        if (!runs) {
             node.kill9();
-        } else {
-            int status = node.exitStatus().getAsInt();
-            injection.note("ended with exit code " + status);
-            if (status != UNUSABLE_FOLDER && status != STORAGE_FAILED) {
-                injection.violation(node, "ended with exit code " + status);
-            }
         }
-        replace(injection, node);
+        damage(injection, node, injection.variant().detail(), harm, 0, 1);
+        injection.note(runs ? "while it ran" : "while it was stopped");
+        injection.hold();
+        if (!runs) {
+            node.start();
+        }
+        Supervisor.awaitRepair(injection, List.of(node), runs);
     }
 
-    /** Flips a bit in a file of the chosen part; if that is empty, as before the first snapshot, in the store. */
-    private static void flip(Injection injection, Path dataDir) {
-        List<Path> files = files(dataDir.resolve(injection.variant().detail()));
-        if (files.isEmpty()) {
-            files = files(dataDir.resolve(STORE));
+    /**
+     * Harms a file of a part of the data directory; if that is empty, as before the first snapshot, one of the store.
+     *
+     * @param from where in the file at the earliest, as a share of what it has before the zeros at its end
+     * @param to where at the latest
+     */
+    static void damage(Injection injection, NodeProcess node, String part, Harm harm, double from, double to) {
+        injection.damages(node);
+        try {
+            List<Path> files = DataFiles.withData(node.dataDir().resolve(part));
+            files = files.isEmpty() ? DataFiles.withData(node.dataDir().resolve("store")) : files;
+            Path file = files.get(injection.random().nextInt(files.size()));
+            long position = (long)
+                    ((from + injection.random().nextDouble() * (to - from)) * (double) DataFiles.usedBytes(file));
+            injection.note(harm.apply(file, position, injection.random()) + " of "
+                    + node.dataDir().relativize(file));
+        } catch (UncheckedIOException e) {
+            injection.note("the file was deleted before it could be damaged");
         }
-        Collections.shuffle(files, injection.random());
-        Path file = files.get(0);
-        long position = (long) (injection.random().nextDouble() * file.toFile().length());
-        int bit = injection.random().nextInt(Byte.SIZE);
-        DataFiles.flip(file, position, bit);
-        injection.note("bit " + bit + " of byte " + position + " of " + dataDir.relativize(file));
-    }
-
-    /** The files with data, ordered by name; some of RocksDB's have none. */
-    private static List<Path> files(Path folder) {
-        if (!Files.exists(folder)) {
-            return new ArrayList<>();
-        }
-        try (Stream<Path> tree = Files.walk(folder)) {
-            return new ArrayList<>(tree.filter(BitFlip::holdsData).sorted().toList());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static boolean holdsData(Path file) {
-        String name = file.getFileName().toString();
-        return Files.isRegularFile(file)
-                && file.toFile().length() > 0
-                && WITHOUT_DATA.stream().noneMatch(name::startsWith);
     }
 }

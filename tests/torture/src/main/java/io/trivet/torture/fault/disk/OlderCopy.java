@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -25,7 +23,6 @@ import java.util.List;
  */
 public final class OlderCopy extends DataFault {
 
-    private static final int VOTERS = 3;
     private static final int DIVERGED = 4;
     private static final String KEY = FaultRunner.KEYS + "older-copy";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -48,12 +45,7 @@ public final class OlderCopy extends DataFault {
 
     @Override
     public void strike(Injection injection) {
-        List<NodeProcess> all = injection.cluster().nodes();
-        if (injection.cluster().voters() != VOTERS || injection.take().size() < all.size()) {
-            throw new Injection.Skipped("it needs three voters, and all nodes");
-        }
-        List<NodeProcess> voters = new ArrayList<>(all.subList(0, VOTERS));
-        Collections.shuffle(voters, injection.random());
+        List<NodeProcess> voters = takeThreeVoters(injection);
         NodeProcess keeper = voters.get(0);
         NodeProcess forgetful = voters.get(1);
         injection.riskData(keeper);

@@ -1,0 +1,33 @@
+package io.trivet.torture.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** Asks whether a node's files are sound, and its replica differs from no other, as {@code bin/trivet check} does. Used by one thread. */
+public final class SoundnessProbe {
+    private final NodeProcess node;
+    private long index;
+
+    public SoundnessProbe(NodeProcess node) {
+        this.node = node;
+    }
+
+    /** Begins a check unless one runs. Has to be called again and again. */
+    public boolean isSound() {
+        if (!node.responsive() || !node.client().ready()) {
+            index = 0;
+            return false;
+        }
+        index = index == 0 ? node.client().check().orElse(0L) : index;
+        JsonNode member = node.client().member(node.id());
+        JsonNode check = member.path("check");
+        if (index == 0
+                || check.path("index").asLong() < index
+                || check.path("running").asBoolean()) {
+            return false;
+        }
+        index = 0;
+        return check.path("scrubs").asBoolean()
+                && !member.has("damaged")
+                && !check.path("verdict").asText().equals("different");
+    }
+}

@@ -1,0 +1,90 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.client.WriteOptions;
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.fault.FaultRunner;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Has one of three voters forget writes that only one other has, and takes that other one away. The node knows that it has forgotten, or was
+ * told so. It must not form a quorum with the third, and must repair itself when all are back.
+ */
+public final class Forgetting extends DataFault {
+    private static final String LOST_LOG = "lost log";
+    private static final String OLDER_COPY = "older copy";
+    private static final String KEY = FaultRunner.KEYS + "forgetting";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration WRITING = Duration.ofSeconds(1);
+    private static final Duration MENDING = Duration.ofSeconds(14);
+
+    @Override
+    public String name() {
+        return "forgetting";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return List.of(Variant.of(Target.ALL, LOST_LOG, 2000, 3000), Variant.of(Target.ALL, OLDER_COPY, 2000, 3000));
+    }
+
+    @Override
+    public ClusterSpec prepare(ClusterSpec spec) {
+        return Supervisor.prepare(spec);
+    }
+
+    @Override
+    public Duration mending() {
+        return MENDING;
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        List<NodeProcess> voters = takeThreeVoters(injection);
+        NodeProcess keeper = voters.get(0);
+        NodeProcess forgetful = voters.get(1);
+        NodeProcess behind = voters.get(2);
+        boolean isCopy = injection.variant().detail().equals(OLDER_COPY);
+        injection.riskData(forgetful);
+        if (isCopy) {
+            forgetful.kill9();
+            DataFiles.keepCopy(forgetful);
+            forgetful.start();
+        }
+        behind.kill9();
+        Poll.until(
+                "two nodes acknowledge a write",
+                PATIENCE,
+                () -> keeper.client().put(KEY, "", WriteOptions.PLAIN).ok());
+        Poll.pause(WRITING);
+        forgetful.kill9();
+        injection.damages(forgetful);
+        if (isCopy) {
+            DataFiles.putBack(forgetful);
+            forgetful.start();
+            Poll.until(
+                    forgetful + " has met " + keeper,
+                    PATIENCE,
+                    () -> hasNoticed(injection, forgetful) || forgetful.client().ready());
+            keeper.kill9();
+        } else {
+            keeper.kill9();
+            DataFiles.loseRaft(forgetful);
+            forgetful.start();
+        }
+        behind.start();
+        Poll.until(behind + " runs", PATIENCE, () -> behind.client().cluster().isPresent());
+        injection.hold();
+        keeper.start();
+        Supervisor.awaitRepair(injection, List.of(forgetful), false);
+    }
+
+    private static boolean hasNoticed(Injection injection, NodeProcess node) {
+        return injection.linesSinceDamage(node).stream().anyMatch(line -> line.contains("repairs itself"));
+    }
+}

@@ -1,0 +1,98 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.SoundnessProbe;
+import io.trivet.torture.fault.Injection;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Does for damaged nodes what systemd does, and no more: it starts them again when they exit with the code for failed storage. It also kills
+ * them now and then while they repair themselves. Used by one thread.
+ */
+final class Supervisor {
+    private static final int STORAGE_FAILED = 6;
+    private static final String BEGUN = " repairs itself: ";
+    private static final String DONE = " has repaired itself";
+    private static final int MOST_KILLS = 2;
+    private static final int LONGEST_LIFE_MILLIS = 400;
+
+    /** Other faults may keep the cluster from a quorum for long. */
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final Injection injection;
+    private final List<NodeProcess> nodes;
+    private final Map<NodeProcess, Long> seen = new HashMap<>();
+    private int kills;
+
+    private Supervisor(Injection injection, List<NodeProcess> nodes) {
+        this.injection = injection;
+        this.nodes = nodes;
+        this.kills = injection.random().nextInt(MOST_KILLS + 1);
+    }
+
+    /** Nodes are damaged far more often than a disk that is worth keeping. */
+    static ClusterSpec prepare(ClusterSpec spec) {
+        return spec.with("storage.max_repairs_per_day", "1000");
+    }
+
+    /**
+     * Waits until the nodes pass a check.
+     *
+     * @param restart whether they have to pass another after a restart: a running node does not read all that it needs at its start
+     */
+    static void awaitRepair(Injection injection, List<NodeProcess> nodes, boolean restart) {
+        Supervisor supervisor = new Supervisor(injection, nodes);
+        if (supervisor.awaitSound() && restart) {
+            nodes.forEach(NodeProcess::kill9);
+            nodes.forEach(NodeProcess::start);
+            supervisor.awaitSound();
+        }
+        for (NodeProcess node : nodes) {
+            injection.note(node + (supervisor.count(node, DONE) > 0 ? DONE : " has logged no repair"));
+        }
+    }
+
+    private boolean awaitSound() {
+        for (NodeProcess node : nodes) {
+            SoundnessProbe probe = new SoundnessProbe(node);
+            try {
+                Poll.until(node + " is sound", PATIENCE, () -> {
+                    nodes.forEach(this::supervise);
+                    return probe.isSound();
+                });
+            } catch (IllegalStateException e) {
+                injection.violation(node, "has not repaired itself");
+                return false;
+            }
+        }
+        nodes.forEach(injection::restored);
+        return true;
+    }
+
+    private void supervise(NodeProcess node) {
+        if (node.exitStatus().stream().anyMatch(status -> status != STORAGE_FAILED)) {
+            throw new IllegalStateException("a restart does not help");
+        }
+        injection.bringBack(node, STORAGE_FAILED);
+        long begun = count(node, BEGUN);
+        if (kills > 0 && begun > seen.getOrDefault(node, 0L)) {
+            kills--;
+            seen.put(node, begun);
+            Poll.pause(Duration.ofMillis(injection.random().nextInt(LONGEST_LIFE_MILLIS)));
+            injection.note(count(node, DONE) == 0 ? "killed in its repair" : "killed after its repair");
+            node.kill9();
+            node.start();
+        }
+    }
+
+    private long count(NodeProcess node, String text) {
+        return injection.linesSinceDamage(node).stream()
+                .filter(line -> line.contains(text))
+                .count();
+    }
+}

@@ -1,0 +1,47 @@
+package io.trivet.torture.fault.disk;
+
+import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Kills all nodes under load, and flips a bit on two of three voters, in different places. The cluster must serve again by itself. */
+public final class TwoDamaged extends DataFault {
+    private static final String LOG = "raft/log";
+    private static final String STORE = "store";
+    private static final String AND = " and ";
+
+    @Override
+    public String name() {
+        return "two-damaged";
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return Stream.of(LOG + AND + STORE, STORE + AND + STORE, LOG + AND + LOG, "raft/snapshot" + AND + "raft/meta")
+                .map(parts -> Variant.of(Target.ALL, parts, 0, 500))
+                .toList();
+    }
+
+    @Override
+    public ClusterSpec prepare(ClusterSpec spec) {
+        return FileDamage.BIT_FLIP.prepare(spec);
+    }
+
+    /** Two nodes that may both have lost their last entry cannot know what they have acknowledged, so one end is spared. */
+    @Override
+    public void strike(Injection injection) {
+        List<NodeProcess> voters = takeThreeVoters(injection);
+        injection.riskData(voters.get(0));
+        injection.cluster().killAll();
+        String[] parts = injection.variant().detail().split(AND, -1);
+        FileDamage.damage(injection, voters.get(0), parts[0], Harm.BIT, 0, parts[0].equals(LOG) ? 0.3 : 1);
+        FileDamage.damage(injection, voters.get(1), parts[1], Harm.BIT, parts[1].equals(LOG) ? 0.5 : 0, 1);
+        injection.hold();
+        injection.cluster().startAll();
+        Supervisor.awaitRepair(injection, voters.subList(0, 2), false);
+    }
+}
