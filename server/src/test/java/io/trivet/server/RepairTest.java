@@ -202,18 +202,21 @@ class RepairTest {
         }
         Eventually.holds(() -> {
             put(0, "filler", "");
-            return Files.notExists(cluster.data(1).resolve("raft/log/0000000001.segment"));
+            return Stream.of(0, 1, 2)
+                    .allMatch(node -> Files.notExists(cluster.data(node).resolve("raft/log/0000000001.segment")));
         });
         cluster.stop(1);
         flip(find(1, "raft/snapshot", ".blob"), 70);
 
         cluster.start(1);
 
-        assertTrue(cluster.awaitExit(1).contains(".blob"));
+        String exit = cluster.awaitExit(1);
+        assertTrue(exit.contains("blob"), exit);
         put(0, "meanwhile", "1");
         cluster.restart(1, List.of());
         assertValue(1, "long", LONG);
-        assertTrue(member(1, 1).at("/repair/action").asText().startsWith("copied the data of n"));
+        String action = member(1, 1).at("/repair/action").asText();
+        assertTrue(action.startsWith("copied the data of n"), action);
         assertValue(1, "meanwhile", "1");
         awaitEqual();
     }
@@ -411,5 +414,56 @@ class RepairTest {
                         .getCause();
         assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
         assertTrue(refused.getMessage().contains(why), refused::getMessage);
+    }
+
+    /** The file then looks as if a crash had torn a write that was never acknowledged. */
+    @Test
+    @Tag("release:repair")
+    void when_theScrubHasMissedTheLastEntry_then_theNodeDoesNotGoOnWithoutIt() throws Exception {
+        start();
+        awaitEqual();
+        cluster.stop(2);
+        put(0, "k", "the last value");
+        cluster.stop(0);
+        Path log = find(1, "raft/log", ".segment");
+        byte[] bytes = Files.readAllBytes(log);
+        Arrays.fill(
+                bytes, new String(bytes, StandardCharsets.ISO_8859_1).indexOf("the last value"), bytes.length, (byte)
+                        0);
+        Files.write(log, bytes);
+        Eventually.holds(() -> Files.exists(cluster.data(1).resolve("raft/damaged")));
+        cluster.stop(1);
+        Files.delete(cluster.data(1).resolve("raft/meta/applied")); // it is not synced
+
+        cluster.start(2);
+        CompletableFuture<Void> damaged = cluster.begin(1);
+        awaitReadiness(1, "waits for the voters");
+        cluster.start(0);
+        damaged.join();
+        assertValue(1, "k", "the last value");
+    }
+
+    @Test
+    @Tag("release:repair")
+    void when_twoRunningNodesAreDamaged_then_theyRepairThemselvesInTurn() throws Exception {
+        start();
+        put(0, "later", "1");
+        cluster.stop(0);
+        put(1, "later", "2");
+        for (int node : List.of(1, 2)) {
+            flipInLog(node, LONG);
+        }
+        beginCheck(1);
+        Eventually.holds(() -> status(1).findValues("damaged").size() == 2);
+        put(1, "later", "3"); // the quorum needs both
+        assertEquals(Map.of(), cluster.exits());
+
+        cluster.start(0);
+        cluster.awaitExit(1);
+        put(2, "later", "4");
+        assertEquals(Map.of(), cluster.exits());
+        repair(1, "log");
+        cluster.awaitExit(2);
+        repair(2, "log");
     }
 }

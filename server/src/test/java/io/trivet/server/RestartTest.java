@@ -354,7 +354,14 @@ class RestartTest {
 
             node.awaitReady();
             assertEquals("kept", get(node, "/v1/kv/k").text());
-            assertTrue(get(node, "/v1/cluster").text().contains("made its store anew from its log"));
+            assertTrue(get(node, "/v1/cluster").text().contains("made its store anew from its own log"));
         }
+    }
+
+    @Test
+    void when_theOnlyNodeCannotTellWhatWasDamaged_then_itStaysDown() throws Exception {
+        TestNode node = stoppedWithRecord();
+        Files.writeString(node.config().dataDir().resolve("raft/damaged"), "[{");
+        assertRefused(node, ExitCode.DATA_FOLDER, "cannot repair itself without another member");
     }
 }

@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Empty files in {@code raft/snapshot}, which say that this replica has come from the snapshot of another member, and has not been found
- * equal to those of all voters since. If that member was wrong, so is this one, so their equal digests prove nothing. Stateless.
+ * Empty files in {@code raft/snapshot}, which say that this replica has come from the snapshot of another member, or may have under an
+ * earlier release, and has not been found equal to those of all voters since.
+ * If that member was wrong, so is this one, so their equal digests prove nothing. Stateless.
  */
 public final class CopyMarker {
     private static final String PREFIX = "copied-";

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  *   <li>when its log has not synced for an election timeout what a quorum has,
  *   <li>when its store has been in one call for two election timeouts, and another voter has applied more,
  *   <li>when its syncs have been slow for five seconds, and those of a quorum are ten times as fast,
- *   <li>when its data is damaged. Such a node exits as soon as a sound voter can help it to repair itself, or the others do not need
- *       its vote.
+ *   <li>when its data is damaged. Such a node exits as soon as the others are a quorum without it: its repair may take long, or fail.
  * </ul>
  *
  * <p>Has a thread of its own, which never waits for the disk.
@@ -70,9 +69,10 @@ final class DiskMonitor {
      * @param own this node
      * @param sound the other voters that answer, and whose disks work
      * @param answering how many other voters answer
+     * @param waiting how many of these are damaged too, and exit only after this node, as their ids are greater
      * @param quorum how many voters make one
      */
-    record Voters(MemberStatus own, List<MemberView> sound, int answering, int quorum) {}
+    record Voters(MemberStatus own, List<MemberView> sound, int answering, int waiting, int quorum) {}
 
     private final Scheduler scheduler;
     private final Cluster cluster;
@@ -178,6 +178,7 @@ final class DiskMonitor {
         if (best != null && cluster.isLeader()) {
             cluster.handOver(best, patience);
         } else if (repairs
+                && voters.sound().size() + voters.waiting() >= voters.quorum()
                 && voters.sound().stream().anyMatch(voter -> voter.status().integrity() != null)) {
             fatal.halt("this node's data is damaged; start it again, and it repairs itself: " + damage.detail(), null);
         } else if (voters.sound().size() >= voters.quorum()) {

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.RaftStorage;
 import java.time.Duration;
@@ -55,8 +56,14 @@ final class MonitoredCluster implements DiskMonitor.Cluster {
             List<MemberView> sound = answering.stream()
                     .filter(view -> view.status().fault().isEmpty())
                     .toList();
-            return new DiskMonitor.Voters(admin.own(), sound, answering.size(), voters.size() / 2 + 1);
+            int waiting = (int) answering.stream().filter(this::exitsLater).count();
+            return new DiskMonitor.Voters(admin.own(), sound, answering.size(), waiting, voters.size() / 2 + 1);
         });
+    }
+
+    private boolean exitsLater(MemberView voter) {
+        Integrity integrity = voter.status().integrity();
+        return integrity != null && integrity.isDamaged() && voter.member().id().compareTo(context.self()) > 0;
     }
 
     @Override

@@ -200,8 +200,14 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             JRaftGlobals.prepareGroup(groupId);
             network.transport().admitted(groupId);
             peers.admitted(groupId);
-            MarkExchange marks =
-                    new MarkExchange(scheduler, config, folder.raft(), members, store, network.transport(), position);
+            MarkExchange marks = new MarkExchange(
+                    scheduler,
+                    config,
+                    folder.raft(),
+                    members,
+                    store,
+                    network.transport(),
+                    new Soundness.Starting(position, storage));
             Soundness sound = new Soundness(scheduler, folder, store, storage, peers, marks);
             soundness = sound;
             marks.requireNothingForgotten();

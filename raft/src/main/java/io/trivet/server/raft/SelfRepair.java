@@ -78,7 +78,7 @@ public final class SelfRepair {
     }
 
     /**
-     * Returns once the node may go on with its start. Its data may still be damaged then, if repairs are off, or it has no other member.
+     * Returns once the node may go on with its start. A file may still be damaged then, if repairs are off, or it has no other member.
      * It is left to the start and the scrub to refuse that.
      *
      * @throws IOException when the disk fails
@@ -99,7 +99,9 @@ public final class SelfRepair {
         LOG.warn("{} repairs itself: {}", config.nodeId(), damages.get(0).detail());
         Repair repair = SecondCopies.repair(folder, damages);
         repair = repair == null ? rebuild(damages) : repair;
-        if (repair != null) {
+        if (repair == null) {
+            goOnAlone(damages);
+        } else {
             LOG.warn(
                     "{} has repaired itself, {} s after it found the damage: it {}{}",
                     config.nodeId(),
@@ -110,6 +112,19 @@ public final class SelfRepair {
                             : "; what it had before is in " + folder.root().resolve(repair.aside()));
         }
         return inspect().position();
+    }
+
+    /** Only its own files tell the only node that it has forgotten something. Each start sees that, until the operator puts them right. */
+    private void goOnAlone(List<Damage> damages) throws IOException, NotRepairedException {
+        for (Damage damage : damages) {
+            if (damage.kind() == Damage.Kind.OUTVOTED) {
+                throw new NotRepairedException(damage.detail() + ". " + config.nodeId()
+                        + " cannot repair itself without another member; see docs/repair.md");
+            }
+        }
+        if (damages.stream().anyMatch(damage -> damage.kind() == Damage.Kind.FORGOTTEN)) {
+            folder.damage().delete(folder.damage().read());
+        }
     }
 
     private Inspection inspect() {

@@ -60,6 +60,7 @@ final class Soundness implements AutoCloseable {
         this.threads = scheduler.pool("trivet-donor", 2);
         peers.answer(PeerRequest.Kind.MARKS, marks::answer);
         storage.listen(marks::acknowledged);
+        storage.askForVotes(marks::mayAskForVote);
         storage.health().whenDamaged(folder.damage()::add);
     }
 
@@ -70,6 +71,7 @@ final class Soundness implements AutoCloseable {
      */
     ReplicaCheck start(
             RaftContext context, ClusterAdmin admin, Runnable isolate, FatalErrorHandler fatal, Metrics metrics) {
+        folder.damage().track(storage.logFiles()::lastIndex);
         Consumer<Damage> stop = damage -> {
             isolate.run();
             Threads.execute(threads, () -> {
@@ -111,6 +113,14 @@ final class Soundness implements AutoCloseable {
             return repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The only voter of a cluster elects itself while JRaft starts. */
+    record Starting(Position position, RaftStorage storage) implements MarkExchange.Self {
+        @Override
+        public boolean hasVoted() {
+            return storage.hasVoted();
         }
     }
 

@@ -98,4 +98,14 @@ class RepairFolderTest {
                 List.of(Damage.Kind.FORGOTTEN, Damage.Kind.OUTVOTED),
                 folder.damage().read().stream().map(Damage::kind).toList());
     }
+
+    @Test
+    void when_theNoteCannotBeWritten_then_anEmptyFileNamesTheDamage() throws IOException {
+        write("raft/damaged.new/in-the-way", "");
+        assertTrue(folder.damage().add(Damage.of(Damage.Kind.OUTVOTED, "differs")));
+        assertEquals(Damage.Kind.OUTVOTED, folder.damage().read().get(0).kind());
+
+        folder.damage().delete(folder.damage().read());
+        assertFalse(folder.damage().exists());
+    }
 }

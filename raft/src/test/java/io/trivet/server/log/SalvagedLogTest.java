@@ -109,4 +109,13 @@ class SalvagedLogTest {
             assertThrows(DamagedLogException.class, () -> running.scrub(file()));
         }
     }
+
+    @Test
+    void when_aRunningLogHasADamagedRecord_then_itStillGivesThoseBeforeIt() throws IOException {
+        append(1, 5, "one");
+        try (SegmentedLog running = SegmentedLog.forReading(folder)) {
+            flip(positionOf(4, "one"));
+            assertEquals(3, running.read(1, 1 << 20).size());
+        }
+    }
 }

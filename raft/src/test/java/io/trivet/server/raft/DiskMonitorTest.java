@@ -31,6 +31,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
             clock, this, health, (message, cause) -> done.add("exit"), Duration.ofSeconds(1), true, Runnable::run);
     private List<MemberView> followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
     private boolean leads = true;
+    private int waiting;
 
     private static MemberView follower(String id, long applied, Duration syncTime) {
         NodeConfig.Address address = NodeConfig.Address.parse(id + ":1");
@@ -75,7 +76,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     @Override
     public CompletableFuture<DiskMonitor.Voters> ask() {
         return CompletableFuture.completedFuture(
-                new DiskMonitor.Voters(status(10, health.syncTime()), followers, followers.size(), 2));
+                new DiskMonitor.Voters(status(10, health.syncTime()), followers, followers.size(), waiting, 2));
     }
 
     @Override
@@ -161,14 +162,14 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     }
 
     @Test
-    void when_theDataIsDamaged_then_theNodeExitsAsSoonAsOneVoterCanHelp() {
+    void when_theDataIsDamaged_then_theNodeRunsOnWhileTheQuorumNeedsIt() {
         leads = false;
-        followers = List.of();
+        followers = List.of(donor("b"));
         health.damaged(new DamagedException("a checksum differs", null));
         run(10, () -> {});
         assertEquals(List.of(), done);
 
-        followers = List.of(donor("b"));
+        waiting = 1;
         run(1, () -> {});
         assertEquals(List.of("exit"), done);
     }

@@ -183,6 +183,11 @@ public final class Disk {
         }
     }
 
+    /** Whether a call has failed for lack of space, or of quota. */
+    public static boolean isFull(IOException e) {
+        return reason(e).contains("No space left on device") || reason(e).contains("Disk quota exceeded");
+    }
+
     /** Whether the disk says that it cannot read something (EIO), as for a bad sector. */
     public static boolean isUnreadable(Exception e) {
         return String.valueOf(e.getMessage()).contains("Input/output error");

@@ -77,10 +77,10 @@ final class CheckRun {
             }
             return compare(replica.ask());
         } catch (IOException | StoreException e) {
-            state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
             if (e instanceof DamagedException damage) {
-                replica.health().damaged(damage);
+                replica.health().damaged(damage); // before the status says that the check has ended
             }
+            state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
             LOG.debug("the check at index {} has ended", index, e);
             return null;
         }

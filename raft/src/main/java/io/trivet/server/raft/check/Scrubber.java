@@ -34,7 +34,7 @@ public final class Scrubber {
     private final DiskHealth health;
     private final DamageNote note;
 
-    /** What was found before this start, and not repaired. The first pass finds that again at once, or it is gone. */
+    /** What was found in files before this start, and not repaired. The first pass finds that again at once, or it is gone. */
     private List<Damage> noted;
 
     private @Nullable ScrubPass pass;
@@ -48,7 +48,8 @@ public final class Scrubber {
         this.passes = passes;
         this.health = health;
         this.note = note;
-        this.noted = note.read();
+        List<Damage> all = note.read();
+        this.noted = all.stream().allMatch(damage -> damage.kind().isOfFile()) ? all : List.of();
     }
 
     /** Returns how long until it has to be called again. */

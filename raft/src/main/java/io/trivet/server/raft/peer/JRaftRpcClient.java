@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.server.concurrent.Threads;
@@ -127,6 +128,13 @@ final class JRaftRpcClient implements RpcClient {
             @Nullable InvokeContext context,
             InvokeCallback callback,
             long timeoutMillis) {
+        if (request instanceof RequestVoteRequest vote
+                && vote.getPreVote()
+                && !Objects.requireNonNull(source).mayAskForVote(new PeerId(endpoint, 0))) {
+            RemotingException refusal = new RemotingException("this node has not heard that member since its start");
+            Threads.execute(callback.executor(), () -> callback.complete(null, refusal));
+            return;
+        }
         boolean few = isFewEntries(request);
         AppendEntriesRequest first = request instanceof AppendEntriesRequest entries
                         && acceptedIn.getOrDefault(endpoint, 0L) < entries.getTerm()

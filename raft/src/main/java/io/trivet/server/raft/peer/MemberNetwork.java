@@ -31,6 +31,11 @@ public final class MemberNetwork implements AutoCloseable {
 
         /** A member has synced this leader's entries up to an index. Must not block. */
         default void acknowledged(PeerId member, long term, long index) {}
+
+        /** Whether this node may ask a member for its pre-vote. Must not block. */
+        default boolean mayAskForVote(PeerId member) {
+            return true;
+        }
     }
 
     /** JRaft may block one for each candidate, as it waits for its lock and its log. */

@@ -69,6 +69,7 @@ public final class Donor {
         long applied = store.appliedIndex();
         LogId appliedId = new LogId(applied, log.getTerm(applied));
         LogId last = log.getLastLogId(false);
+        boolean isInLog = appliedId.getTerm() > 0 && applied <= last.getIndex(); // not while it loads a snapshot
         List<Address> voters = Voters.of(context.jraft()).listPeers().stream()
                 .map(PeerIds::address)
                 .toList();
@@ -77,7 +78,7 @@ public final class Donor {
                 own.isSuspect() ? State.SUSPECT : State.SOUND,
                 storage.term(),
                 last,
-                appliedId,
+                isInLog ? appliedId : new LogId(0, 0),
                 Math.max(own.committedIndex(), own.appliedIndex()),
                 voters,
                 mark);

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Writes the log between a snapshot and the entry at which a repair's plan ends, from all logs that have a part of it. Two logs with the
@@ -22,12 +24,16 @@ final class LogCopy {
         List<byte[]> read(long from) throws IOException;
     }
 
-    /** @param committedIndex up to here the log is known to have the committed entries */
-    record Source(Reader log, long committedIndex) {}
+    /**
+     * @param id of the member whose log it is
+     * @param committedIndex up to here the log is known to have the committed entries
+     */
+    record Source(String id, Reader log, long committedIndex) {}
 
     private final List<Source> sources;
     private final LogId last;
     private final LogId applied;
+    private final Set<String> used = new TreeSet<>();
 
     /**
      * @param sources the one with the last entry comes first, as the others may have entries that were replaced
@@ -46,6 +52,7 @@ final class LogCopy {
      * @return whether the log is complete. It is empty if the snapshot reaches the last entry
      */
     boolean write(Path folder, LogId base) throws IOException {
+        used.clear();
         List<LogEntry> next = base.getIndex() >= last.getIndex() ? List.of() : after(base, true);
         if (next.isEmpty() && base.getIndex() < last.getIndex()) {
             return false;
@@ -66,6 +73,11 @@ final class LogCopy {
         }
     }
 
+    /** The ids of the sources that have given entries for the last copy. */
+    Set<String> used() {
+        return used;
+    }
+
     /** The next entries, from the first source that has any. A log may have compacted the base, and then begins after it. */
     private List<LogEntry> after(LogId at, boolean isBase) throws IOException {
         for (Source source : sources) {
@@ -73,10 +85,12 @@ final class LogCopy {
             long from = followsBase ? at.getIndex() + 1 : at.getIndex();
             List<LogEntry> entries = decode(source.log().read(from), from);
             if (followsBase && !entries.isEmpty() && entries.get(0).getId().getTerm() >= at.getTerm()) {
+                used.add(source.id());
                 return entries;
             } else if (!followsBase
                     && entries.size() > 1
                     && entries.get(0).getId().equals(at)) {
+                used.add(source.id());
                 return entries.subList(1, entries.size());
             }
         }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a {@link Mark} of each other member, and finds out from theirs that this node has forgotten something.
  *
  * <p>A leader marks what its followers acknowledge, and tells them its marks twice a second while these change. A node that starts
- * exchanges marks with each member that it reaches, at the latest before it votes for that member. Once it has voted, marks no longer stop
+ * exchanges marks with each member that it reaches, at the latest before it votes for that member or asks for its vote. Once it has voted, marks no longer stop
  * it: the cluster may have gone on without what it forgot, and then the member that still has that must exit.
  *
  * <p>Thread-safe. Has a thread of its own, which writes the {@link MarksFile}.
@@ -59,9 +59,7 @@ public final class MarkExchange implements AutoCloseable {
         Position position();
 
         /** Whether it has voted since its start. */
-        default boolean hasVoted() {
-            return false;
-        }
+        boolean hasVoted();
 
         /** The id of the member that leads; null when none is known. */
         default @Nullable String leader() {
@@ -83,7 +81,7 @@ public final class MarkExchange implements AutoCloseable {
     private final CompletableFuture<String> forgotten = new CompletableFuture<>();
     private volatile Self self;
 
-    /** @param atStart this node's position until Raft runs */
+    /** @param starting this node until {@link #start} */
     public MarkExchange(
             Scheduler scheduler,
             NodeConfig config,
@@ -91,7 +89,7 @@ public final class MarkExchange implements AutoCloseable {
             Members members,
             Store store,
             PeerTransport transport,
-            Position atStart) {
+            Self starting) {
         this.scheduler = scheduler;
         this.address = config.self();
         this.raft = raft;
@@ -101,7 +99,7 @@ public final class MarkExchange implements AutoCloseable {
         this.thread = scheduler.timer("trivet-marks");
         this.marks = new ConcurrentHashMap<>(
                 MarksFile.read(raft, members.formation().id()).marks());
-        this.self = () -> atStart;
+        this.self = starting;
     }
 
     /**
@@ -124,10 +122,11 @@ public final class MarkExchange implements AutoCloseable {
         }
     }
 
-    private void await(CompletableFuture<?> asked, Duration patience) {
-        Deadline.after(patience, scheduler)
+    /** Returns whether it has completed in time. */
+    private boolean await(CompletableFuture<?> asked, Duration patience) {
+        return Deadline.after(patience, scheduler)
                 .bound(asked, () -> FailureException.late("a member is silent"))
-                .exceptionally(late -> null)
+                .handle((result, late) -> late == null)
                 .join();
     }
 
@@ -141,10 +140,21 @@ public final class MarkExchange implements AutoCloseable {
     /** Asks a candidate that this node has not heard since its start. Blocks for a moment then. */
     public boolean mayVoteFor(PeerId candidate) {
         Address at = PeerIds.address(candidate);
-        if (!self.hasVoted() && !heard.contains(at)) {
-            await(exchange(at), VOTE_PATIENCE);
+        return (!isUnheard(at) || await(exchange(at), VOTE_PATIENCE)) && !forgotten.isDone();
+    }
+
+    /** A voter that this node has not heard since its start is asked now, and for its vote in the next election. Does not block. */
+    public boolean mayAskForVote(PeerId voter) {
+        Address at = PeerIds.address(voter);
+        if (isUnheard(at)) {
+            exchange(at);
+            return false;
         }
         return !forgotten.isDone();
+    }
+
+    private boolean isUnheard(Address member) {
+        return !self.hasVoted() && !heard.contains(member);
     }
 
     /** A member has stored a term, and synced the entries of that term's leader up to an index. */
@@ -180,9 +190,7 @@ public final class MarkExchange implements AutoCloseable {
     private void run() {
         isScheduled.set(false);
         boolean isNews = hasChanged.getAndSet(false);
-        List<Address> unheard = self.hasVoted()
-                ? List.of()
-                : others().stream().filter(other -> !heard.contains(other)).toList();
+        List<Address> unheard = others().stream().filter(this::isUnheard).toList();
         (isNews && leads() ? others() : unheard).forEach(this::exchange);
         if (!unheard.isEmpty()) {
             schedule();
@@ -218,7 +226,11 @@ public final class MarkExchange implements AutoCloseable {
     private CompletableFuture<Boolean> exchange(Address other) {
         return transport
                 .ask(other, PeerRequest.Kind.MARKS, message(), Deadline.after(TIMEOUT, scheduler))
-                .thenApply(response -> response.result() == PeerResponse.Result.OK && receive(response.body()))
+                .thenApply(response -> {
+                    boolean leads = response.result() == PeerResponse.Result.OK && receive(response.body());
+                    heard.add(other);
+                    return leads;
+                })
                 .exceptionally(failure -> {
                     if (transport.troubles(List.of(other)).isEmpty()) {
                         heard.add(other);

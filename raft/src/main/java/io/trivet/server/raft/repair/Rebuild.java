@@ -2,6 +2,7 @@ package io.trivet.server.raft.repair;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.RemotingException;
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -22,7 +23,9 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,10 @@ public final class Rebuild implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
     private static final int BATCH_BYTES = 1 << 20;
 
+    /** An offer ends after a minute. A copy that fails much earlier is tried with another member. */
+    private static final Duration SHORTEST_OFFER = Duration.ofSeconds(30);
+
+    private final Scheduler scheduler;
     private final NodeConfig config;
     private final DataFolder folder;
     private final RepairFolder repair;
@@ -56,11 +63,16 @@ public final class Rebuild implements Closeable {
     private String receivedFrom = "";
     private String sender = "";
     private String waitsFor = "";
+    private int stepsInVain;
+
+    /** The first that all voters have proved. It stays safe, and a later one may always be ahead of the copy. */
+    private @Nullable RepairPlan proved;
 
     /** Reads what is left of the node's data. */
     public Rebuild(
             Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, List<Damage> damages)
             throws IOException {
+        this.scheduler = scheduler;
         this.config = config;
         this.folder = folder;
         this.repair = new RepairFolder(folder);
@@ -69,7 +81,7 @@ public final class Rebuild implements Closeable {
         this.snapshots = repair.part().resolve("snapshot");
         Disk.makeFolders(snapshots);
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
-        this.remains = Remains.of(folder.raft(), damages);
+        this.remains = Remains.of(folder.raft(), damages, folder.damage().lastIndex());
         this.own = remains.snapshot();
     }
 
@@ -95,30 +107,69 @@ public final class Rebuild implements Closeable {
     /** Returns the repair once it is done, and null before. */
     public @Nullable Repair step() throws IOException, InterruptedException {
         waitsFor = "";
-        Map<Address, DonorReport> reports = donors.survey();
         try {
-            RepairPlan plan =
-                    RepairPlan.make(remains.promises(), reports, config.self().raft());
+            String action = prepareOrMakeSpace(donors.survey());
+            return action == null ? null : repair.commit(damage, action);
+        } catch (NotYetException e) {
+            waitsFor = String.valueOf(e.getMessage());
+            stepsInVain++;
+            return null;
+        }
+    }
+
+    private @Nullable String prepareOrMakeSpace(Map<Address, DonorReport> reports)
+            throws IOException, InterruptedException, NotYetException {
+        try {
+            return prepare(reports);
+        } catch (IOException e) {
+            if (!Disk.isFull(e)) {
+                throw e;
+            }
+            Disk.deleteTree(repair.part().resolve("log"));
+            List<Address> sound = sound(reports);
+            if (sound.isEmpty()) {
+                throw new NotYetException("for space: " + Disk.reason(e));
+            }
+            makeSpace(Objects.requireNonNull(reports.get(sound.get(0))), sound, Disk.reason(e));
+            return null;
+        }
+    }
+
+    /** Returns what was done, once the new directory is complete. */
+    private @Nullable String prepare(Map<Address, DonorReport> reports)
+            throws IOException, InterruptedException, NotYetException {
+        for (RepairPlan plan : plans(reports)) {
             LogCopy log = new LogCopy(
                     sources(plan, reports), plan.last(), remains.promises().applied());
             for (StoredSnapshot base :
                     Stream.of(own, received).filter(Objects::nonNull).toList()) {
                 if (log.write(repair.part().resolve("log"), base.id())) {
-                    return commit(plan, base, reports);
+                    return complete(plan, base, log);
                 }
             }
             if (log.write(repair.part().resolve("log"), new LogId(0, 0))) {
-                return commit(plan, null, reports);
+                return complete(plan, null, log);
             }
-            receiveSnapshot(reports);
-        } catch (NotYetException e) {
-            waitsFor = String.valueOf(e.getMessage());
         }
+        receiveSnapshot(reports);
         return null;
     }
 
+    private List<RepairPlan> plans(Map<Address, DonorReport> reports) throws NotYetException {
+        List<RepairPlan> plans =
+                RepairPlan.make(remains.promises(), reports, config.self().raft());
+        if (proved == null && !plans.get(0).keepsVote()) {
+            proved = plans.get(0);
+        }
+        return Stream.concat(Stream.ofNullable(proved), plans.stream())
+                .distinct()
+                .toList();
+    }
+
+    /** A log that has replaced entries may lead the copy astray, so each comes first in turn. */
     private List<LogCopy.Source> sources(RepairPlan plan, Map<Address, DonorReport> reports) {
         List<LogCopy.Source> sources = new ArrayList<>(List.of(new LogCopy.Source(
+                config.nodeId(),
                 from -> remains.log().read(from, BATCH_BYTES),
                 remains.promises().committedIndex())));
         reports.entrySet().stream()
@@ -126,26 +177,31 @@ public final class Rebuild implements Closeable {
                 .forEach(report -> sources.add(
                         report.getKey().equals(plan.source()) ? 0 : sources.size(),
                         new LogCopy.Source(
+                                report.getValue().id(),
                                 from -> donors.readLog(report.getKey(), from),
                                 report.getValue().committedIndex())));
+        Collections.rotate(sources, -stepsInVain);
         return sources;
     }
 
-    /** Returns when a newer snapshot has arrived, or a part of one. The last sender comes first: it has the files that have arrived. */
-    private void receiveSnapshot(Map<Address, DonorReport> reports)
-            throws IOException, InterruptedException, NotYetException {
+    /** The last sender of a snapshot comes first: it has the files that have arrived. */
+    private List<Address> sound(Map<Address, DonorReport> reports) {
         Comparator<DonorReport> preferred = Comparator.comparing(
                         (DonorReport report) -> report.id().equals(sender))
                 .thenComparingLong(DonorReport::committedIndex);
-        List<Map.Entry<Address, DonorReport>> sound = reports.entrySet().stream()
+        return reports.entrySet().stream()
                 .filter(report -> report.getValue().state() == DonorReport.State.SOUND)
                 .sorted(Map.Entry.comparingByValue(preferred.reversed()))
+                .map(Map.Entry::getKey)
                 .toList();
-        for (Map.Entry<Address, DonorReport> member : sound) {
-            if (receiveFrom(
-                    member.getKey(),
-                    member.getValue(),
-                    sound.stream().map(Map.Entry::getKey).toList())) {
+    }
+
+    /** Returns when a newer snapshot has arrived, or a part of one. */
+    private void receiveSnapshot(Map<Address, DonorReport> reports)
+            throws IOException, InterruptedException, NotYetException {
+        List<Address> sound = sound(reports);
+        for (Address member : sound) {
+            if (receiveFrom(member, Objects.requireNonNull(reports.get(member)), sound)) {
                 return;
             }
         }
@@ -157,40 +213,46 @@ public final class Rebuild implements Closeable {
 
     private boolean receiveFrom(Address member, DonorReport report, List<Address> sound)
             throws IOException, InterruptedException, NotYetException {
+        Deadline expected = Deadline.after(SHORTEST_OFFER, scheduler);
         String uri = donors.offerSnapshot(member);
         try {
             StoredSnapshot next = uri.isEmpty() ? received : copy.receive(member, uri, received);
             if (!uri.isEmpty() && next == null) {
-                makeSpace(report, sound);
+                makeSpace(report, sound, copy.shortage());
             } else if (Objects.equals(next, received)) {
                 return false;
             } else {
                 received = next;
                 receivedFrom = report.id();
             }
-        } catch (RemotingException | DamagedException e) { // an offer also ends after a minute
+        } catch (RemotingException | DamagedException e) {
             LOG.debug("the copy goes on with the next offer", e);
+            if (!expected.hasPassed()) {
+                return false;
+            }
         }
         sender = report.id();
         return true;
     }
 
     /** Deletes something only while the others are a quorum without this node. */
-    private void makeSpace(DonorReport report, List<Address> sound) throws IOException, NotYetException {
+    private void makeSpace(DonorReport report, List<Address> sound, String shortage)
+            throws IOException, NotYetException {
         boolean isDispensable = sound.stream().filter(report.voters()::contains).count()
                 > report.voters().size() / 2;
         Path deleted = isDispensable ? repair.makeSpace() : null;
         if (deleted == null) {
-            throw new NotYetException("for space: " + copy.shortage());
+            throw new NotYetException("for space: " + shortage);
         }
         own = own != null && deleted.startsWith(own.folder()) ? null : own;
         LOG.warn("deleted {}, as the disk has no space for both it and the repaired data", deleted);
     }
 
-    private Repair commit(RepairPlan plan, @Nullable StoredSnapshot base, Map<Address, DonorReport> reports)
-            throws IOException {
+    /** Adds the snapshot and the vote to the new log. Returns what was done. */
+    private String complete(RepairPlan plan, @Nullable StoredSnapshot base, LogCopy log) throws IOException {
         boolean isReceived = base != null && base.equals(received);
         if (!isReceived) {
+            received = null;
             Disk.deleteTree(snapshots);
             Disk.makeFolders(snapshots);
         }
@@ -201,13 +263,16 @@ public final class Rebuild implements Closeable {
             }
         }
         writeMeta(plan, base == null ? 0 : base.id().getTerm());
-        DonorReport source = plan.source() == null ? null : reports.get(plan.source());
-        String action = isReceived
-                ? "copied the data of " + receivedFrom
-                : source == null
-                        ? "made its store anew from its log"
-                        : "made its store anew with the log of " + source.id();
-        return repair.commit(damage, action);
+        if (folder.identityDamage() != null) {
+            folder.update(folder.identity());
+        }
+        if (isReceived) {
+            return "copied the data of " + receivedFrom;
+        }
+        List<String> others =
+                log.used().stream().filter(id -> !id.equals(config.nodeId())).toList();
+        return "made its store anew "
+                + (others.isEmpty() ? "from its own log" : "with the log of " + String.join(" and ", others));
     }
 
     /** A vote for itself keeps it from voting for another in a term in which it may have voted. */

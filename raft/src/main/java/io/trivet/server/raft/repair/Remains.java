@@ -30,8 +30,12 @@ import org.slf4j.LoggerFactory;
 record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snapshot) implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Remains.class);
 
-    /** Reads the whole log, and the whole snapshot. */
-    static Remains of(Path raft, List<Damage> damages) throws IOException {
+    /**
+     * Reads the whole log, and the whole snapshot.
+     *
+     * @param reached an index that the log is known to have had
+     */
+    static Remains of(Path raft, List<Damage> damages, long reached) throws IOException {
         Set<Kind> kinds = damages.stream().map(Damage::kind).collect(Collectors.toSet());
         long snapshotIndex = Snapshots.newestIn(raft.resolve("snapshot"));
         StoredSnapshot snapshot = described(raft);
@@ -43,7 +47,11 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
         LogId last = kinds.contains(Kind.FORGOTTEN) ? null : last(log, snapshot);
         long committed = Math.max(applied.getIndex(), snapshotIndex);
         return new Remains(
-                new Promises(vote, last != null && last.getIndex() >= committed ? last : null, applied, committed),
+                new Promises(
+                        vote,
+                        last != null && last.getIndex() >= Math.max(committed, reached) ? last : null,
+                        applied,
+                        committed),
                 log,
                 usable);
     }

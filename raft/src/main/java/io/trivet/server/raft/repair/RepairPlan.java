@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term, boolean keepsVote) {
     /**
+     * Returns the plans that are safe, the one with the shortest log first.
+     *
      * @param reports of the other members, all made after this node's last message in Raft
      * @throws NotYetException when they do not prove what this node may have promised
      */
-    static RepairPlan make(Promises own, Map<Address, DonorReport> reports, Address self) throws NotYetException {
+    static List<RepairPlan> make(Promises own, Map<Address, DonorReport> reports, Address self) throws NotYetException {
         Mark mark = reports.values().stream().map(DonorReport::mark).reduce(Mark.NONE, Mark::and);
         Map.Entry<Address, DonorReport> best = reports.entrySet().stream()
                 .filter(report -> report.getValue().runs())
@@ -38,9 +40,10 @@ record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term
         RaftMeta.Vote vote = own.vote();
         LogId last = own.last();
         if (vote != null && last != null && !mark.exceeds(new Position(vote.term(), last.getIndex()))) {
-            return best == null || best.getValue().last().compareTo(last) < 0
-                    ? new RepairPlan(last, null, own.applied(), vote.term(), true)
-                    : following(best, own, mark, vote.term(), true);
+            RepairPlan same = new RepairPlan(last, null, own.applied(), vote.term(), true);
+            return best == null || best.getValue().last().compareTo(last) <= 0
+                    ? List.of(same)
+                    : List.of(same, following(best, own, mark, vote.term(), true));
         } else if (best == null) {
             throw new NotYetException("for the other voters, as it may have forgotten what it promised them");
         }
@@ -54,7 +57,7 @@ record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term
         long term = reports.values().stream()
                 .mapToLong(DonorReport::term)
                 .reduce(vote == null ? 0 : vote.term(), Math::max);
-        return following(best, own, mark, term, false);
+        return List.of(following(best, own, mark, term, false));
     }
 
     /** The newest log has the newest voters. */

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
     private final CommitIndexAdvancer commitIndexAdvancer = new CommitIndexAdvancer();
     private volatile @Nullable JRaftLogStorage log;
     private volatile RaftStorage.Acknowledgements acknowledgements = (member, inTerm, index) -> {};
+    private volatile Predicate<PeerId> askable = member -> true;
     private volatile @Nullable RaftMeta meta;
     private volatile @Nullable SnapshotFolders folders;
 
@@ -111,6 +113,15 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     void listen(RaftStorage.Acknowledgements listener) {
         acknowledgements = listener;
+    }
+
+    @Override
+    public boolean mayAskForVote(PeerId member) {
+        return askable.test(member);
+    }
+
+    void askForVotes(Predicate<PeerId> only) {
+        askable = only;
     }
 
     /** The node's current term; see {@link RaftMeta}. */

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.trivet.server.folder.CopyMarker;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.UncachedStream;
@@ -173,13 +174,20 @@ public final class RaftMeta implements RaftMetaStorage {
         votedFor.parse(vote.candidate());
         term.set(vote.term());
         if (vote.damage() == null && Files.size(file) < SECOND_COPY) {
-            addChecksum(vote);
+            upgrade(vote);
         }
     }
 
-    /** For the file of an earlier release. A node starts without it on a full disk. */
-    private void addChecksum(Vote vote) {
+    /**
+     * Adds the checksum to the file of an earlier release. That has not noted whether the replica is a copy of another. A node starts without
+     * both on a full disk.
+     */
+    private void upgrade(Vote vote) {
         try {
+            Path snapshots = Disk.parent(file).resolveSibling("snapshot");
+            Disk.makeFolders(snapshots);
+            CopyMarker.add(snapshots, 0);
+            Disk.sync(snapshots);
             Disk.replace(file, encodeBoth(vote.term(), vote.candidate()));
         } catch (IOException e) {
             LOG.warn("cannot add a checksum to {}: {}", file, Disk.reason(e));

@@ -17,6 +17,7 @@ import io.trivet.statemachine.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,11 @@ public final class RaftStorage implements LogState, AutoCloseable {
 
     public void listen(Acknowledgements listener) {
         parts.listen(listener);
+    }
+
+    /** @param only whether this node may ask a member for its pre-vote; must not block */
+    public void askForVotes(Predicate<PeerId> only) {
+        parts.askForVotes(only);
     }
 
     /** Decides when the running node takes snapshots. */

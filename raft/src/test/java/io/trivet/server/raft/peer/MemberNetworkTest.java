@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -25,6 +26,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +122,31 @@ class MemberNetworkTest {
         client.shutdown();
     }
 
+    @Test
+    void when_aMemberWasNotHeardSinceTheStart_then_itIsNotAskedForItsPreVote() throws Exception {
+        JRaftRpcClient client = new JRaftRpcClient();
+        NodeOptions options = new NodeOptions();
+        options.setServiceFactory(new Connections());
+        client.init(options);
+        RequestVoteRequest request =
+                RequestVoteRequest.newBuilder().setPreVote(true).buildPartial();
+        CompletableFuture<Throwable> failed = new CompletableFuture<>();
+        InvokeCallback callback = new InvokeCallback() {
+            @Override
+            public void complete(Object response, Throwable failure) {
+                failed.complete(failure);
+            }
+
+            @Override
+            public Executor executor() {
+                return Runnable::run;
+            }
+        };
+        Address member = TestMembers.freeAddress();
+        client.invokeAsync(new Endpoint(member.host(), member.port()), request, callback, PATIENCE.toMillis());
+        assertTrue(failed.get().getMessage().contains("has not heard"));
+    }
+
     private static final class NoLeader implements PreVoteRules {
         @Override
         public PeerId leader() {
@@ -141,6 +168,11 @@ class MemberNetworkTest {
         @Override
         public LogEntry entry(long index) {
             return null;
+        }
+
+        @Override
+        public boolean mayAskForVote(PeerId member) {
+            return false;
         }
     }
 }

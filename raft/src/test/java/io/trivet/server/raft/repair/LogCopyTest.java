@@ -27,7 +27,7 @@ class LogCopyTest {
         RecordSource records = index -> index < 1 || index > terms.length() || terms.charAt((int) index - 1) == '.'
                 ? null
                 : record(index, terms.charAt((int) index - 1) - '0');
-        return new LogCopy.Source(from -> records.read(from, 1), committed);
+        return new LogCopy.Source(terms, from -> records.read(from, 1), committed);
     }
 
     private static byte[] record(long index, long term) {

@@ -22,6 +22,8 @@ class RepairPlanTest {
     private static final LogId APPLIED = new LogId(8, 4);
     private static final Promises WHOLE = new Promises(VOTE, new LogId(10, 5), APPLIED, 8);
 
+    private static final RepairPlan OWN = new RepairPlan(new LogId(10, 5), null, APPLIED, 5, true);
+
     private static DonorReport report(long term, LogId last) {
         return report(State.SOUND, term, last, Mark.NONE);
     }
@@ -38,7 +40,7 @@ class RepairPlanTest {
 
     @Test
     void when_noOtherLogIsAsUpToDate_then_theNodeNeedsItsOwnLastEntry() throws Exception {
-        RepairPlan own = new RepairPlan(new LogId(10, 5), null, APPLIED, 5, true);
+        List<RepairPlan> own = List.of(OWN);
 
         assertEquals(own, RepairPlan.make(WHOLE, Map.of(), A));
         assertEquals(own, RepairPlan.make(WHOLE, Map.of(C, report(6, new LogId(9, 5))), A));
@@ -48,7 +50,7 @@ class RepairPlanTest {
     @Test
     void when_anotherLogIsMoreUpToDate_then_oneMemberIsEnough() throws Exception {
         assertEquals(
-                new RepairPlan(new LogId(9, 6), C, APPLIED, 5, true),
+                List.of(OWN, new RepairPlan(new LogId(9, 6), C, APPLIED, 5, true)),
                 RepairPlan.make(WHOLE, Map.of(C, report(6, new LogId(9, 6))), A));
     }
 
@@ -63,7 +65,7 @@ class RepairPlanTest {
             assertWaits("[c:1]", own, Map.of(B, ahead));
             assertWaits("[c:1]", own, Map.of(B, ahead, C, inRepair));
             assertEquals(
-                    new RepairPlan(new LogId(12, 6), B, APPLIED, 9, false),
+                    List.of(new RepairPlan(new LogId(12, 6), B, APPLIED, 9, false)),
                     RepairPlan.make(own, Map.of(B, ahead, C, candidate), A));
         }
     }
@@ -75,7 +77,7 @@ class RepairPlanTest {
         }
         // A leader of a later term may have cut what the node had acknowledged.
         DonorReport earlier = report(State.SOUND, 6, new LogId(12, 6), new Mark(4, 30, 10));
-        assertTrue(RepairPlan.make(WHOLE, Map.of(B, earlier), A).keepsVote());
+        assertTrue(RepairPlan.make(WHOLE, Map.of(B, earlier), A).get(0).keepsVote());
     }
 
     @Test
@@ -98,7 +100,7 @@ class RepairPlanTest {
         Mark mark = new Mark(5, 12, 0);
         DonorReport other = report(State.SOUND, 5, new LogId(11, 5), mark);
 
-        RepairPlan plan = RepairPlan.make(WHOLE, Map.of(B, other, C, other), A);
+        RepairPlan plan = RepairPlan.make(WHOLE, Map.of(B, other, C, other), A).get(0);
 
         assertFalse(mark.exceeds(new Position(plan.term(), plan.last().getIndex())));
     }

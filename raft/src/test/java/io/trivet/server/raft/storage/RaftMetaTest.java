@@ -1,6 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,11 +12,14 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.folder.CopyMarker;
 import io.trivet.statemachine.command.DamagedException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,9 +27,16 @@ class RaftMetaTest {
     private static final PeerId CANDIDATE = new PeerId("127.0.0.1", 1);
 
     @TempDir
-    Path folder;
+    Path raft;
+
+    private Path folder;
 
     private boolean isNew = true;
+
+    @BeforeEach
+    void makeFolder() throws IOException {
+        folder = Files.createDirectory(raft.resolve("meta"));
+    }
 
     private RaftMeta open(AtomicLong term) {
         RaftMeta meta = new RaftMeta(folder.toString(), term, new Stopwatch(new ManualScheduler()), () -> isNew);
@@ -119,7 +130,9 @@ class RaftMetaTest {
 
         old.setTerm(8);
         long withoutChecksum = Files.size(folder.resolve("raft_meta"));
+        assertFalse(CopyMarker.exists(raft.resolve("snapshot")));
         RaftMeta upgraded = open(new AtomicLong());
+        assertTrue(CopyMarker.exists(raft.resolve("snapshot")), "it may have loaded a snapshot meanwhile");
 
         assertEquals(8, upgraded.getTerm());
         assertEquals(CANDIDATE, upgraded.getVotedFor());

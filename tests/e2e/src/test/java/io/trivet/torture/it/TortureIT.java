@@ -50,7 +50,7 @@ class TortureIT {
     @Test
     @Tag("release:torture")
     void when_anyFaultStrikes_then_everyCheckHolds() throws Exception {
-        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "135", "--nodes", "4", "--observers", "1")
+        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "210", "--nodes", "4", "--observers", "1")
                 .resolve("history.jsonl");
         Tool checked = Tool.project(LIMIT, "bin/torture", "check", history.toString());
         assertEquals(0, checked.exitCode(), checked.output() + checked.messages());

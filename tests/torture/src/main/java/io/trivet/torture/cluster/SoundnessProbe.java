@@ -27,6 +27,7 @@ public final class SoundnessProbe {
         }
         index = 0;
         return check.path("scrubs").asBoolean()
+                && !check.path("digest").asText().isEmpty()
                 && !member.has("damaged")
                 && !check.path("verdict").asText().equals("different");
     }
