@@ -38,6 +38,9 @@ public final class Expiry implements AutoCloseable {
     /** Whether this node led when it last looked, and the log has its time. */
     private boolean hasBegun;
 
+    private record Found(long index, Due due) {}
+
+    private @Nullable Found found;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
     public Expiry(Scheduler scheduler, ReplicatedLog log, Store store, Metrics metrics) {
@@ -91,10 +94,21 @@ public final class Expiry implements AutoCloseable {
      * could have things ended once it has one again. Null when there is nothing to end or to write.
      */
     private @Nullable Command next() {
-        Due due = store.view(view -> view.findDue(MAX_AT_ONCE));
+        Due due = due();
         long now = log.clusterMillis();
         boolean isSilent = due.next() < Long.MAX_VALUE && (!hasBegun || now - due.time() >= MAX_SILENCE_MILLIS);
         return due.isEmpty() && now <= due.next() && !isSilent ? null : new Command.Expire(due.keys(), due.leases());
+    }
+
+    /** Only an entry changes it, so an idle leader does not read its store. */
+    private Due due() {
+        long index = store.appliedIndex();
+        Found last = found;
+        if (last == null || last.index() != index) {
+            last = new Found(index, store.view(view -> view.findDue(MAX_AT_ONCE)));
+            found = last;
+        }
+        return last.due();
     }
 
     @Override

@@ -54,7 +54,9 @@ final class SuccessorMonitor {
                 .filter(other -> !hasLeader
                         || !transport.troubles(List.of(Survey.address(other))).isEmpty())
                 .toList();
-        ask(doubtful, known, INTERVAL); // this node may serve meanwhile, so it does not wait for long
+        if (!doubtful.isEmpty()) {
+            ask(doubtful, known, INTERVAL); // this node may serve meanwhile, so it does not wait for long
+        }
     }
 
     /** Completes when a successor is noted, a member says that this formation has a leader, or all have had their time to answer. */

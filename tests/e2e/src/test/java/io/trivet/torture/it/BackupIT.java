@@ -59,6 +59,7 @@ class BackupIT {
                 assertEquals(revision + BUMP, Restarts.revision(restored), "revision of the restored cluster");
                 restored.nodes().forEach(node -> assertState(node, expected, revision + BUMP));
                 assertGoesOn(restored, revision);
+                Steps.assertSound(restored.nodes());
             }
             System.out.println("  restored revision " + revision + " with " + backup.path("keys") + " keys");
         }

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -101,9 +102,8 @@ class DamagedFileIT {
             assertTrue(status.matches("(?s).*node1 found damage at .*[.]blob.*TrivetNodeRepaired.*"), status);
             assertEquals(
                     3,
-                    trivet(sound, "check")
-                            .checked()
-                            .output()
+                    Page.section("docs/repair.md", "Check now")
+                            .run(0, Map.of("ENDPOINT", sound.http().toString()), Clusters.PATIENCE)
                             .lines()
                             .filter(line -> line.contains(" sound ("))
                             .count());

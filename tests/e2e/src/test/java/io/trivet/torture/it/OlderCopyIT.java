@@ -43,11 +43,11 @@ class OlderCopyIT {
         lead(leaders.size() % 2 == 0 ? a : b);
         put(a, "owner", "ann");
         assertEquals("ann", get(b, "owner"));
-        c.kill9(); // or it would know that B has come further
         b.kill9();
         DataFiles.keepCopy(b);
-        b.start();
-        lead(leaders.size() % 2 == 0 ? a : b);
+        Clusters.revive(cluster);
+        c.kill9();
+        DataFiles.loseMarks(c); // or it would know that B has come further
         leaders.forEach(Steps::lead);
         put(a, "owner", "bob");
         assertEquals("bob", get(a, "owner"));

@@ -96,6 +96,7 @@ class RollingUpgradeIT {
             Clusters.revive(cluster);
             Restarts.readAll(cluster, history);
             Verdict.assertCorrect(history);
+            Steps.assertSound(cluster.nodes());
             Verdict.assertNone("revisions count the writes", RevisionCount.check(history, Restarts.revision(cluster)));
         }
     }

@@ -8,6 +8,7 @@ import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.fault.Alarms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,5 +89,14 @@ final class Steps {
 
     static boolean hasLogged(NodeProcess node, String text) {
         return node.logLines().stream().anyMatch(line -> line.contains(text));
+    }
+
+    /** All members pass the check, and none has ever reported damage. */
+    static void assertSound(List<NodeProcess> members) {
+        Poll.until(
+                "all members pass a check",
+                Clusters.PATIENCE,
+                () -> trivet(members.get(0), "check").exitCode() == 0);
+        Verdict.assertNone("no false alarm", new Alarms().unexcused(members));
     }
 }

@@ -59,6 +59,7 @@ class TakeoverIT {
                     Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString(), TOKEN, tokenFile(node)),
                     Clusters.PATIENCE));
             Verdict.assertNone("only the last writes are lost", run.check());
+            Steps.assertSound(sites.left());
 
             NodeProcess node = sites.left().get(0);
             ClusterView view = Poll.untilPresent(node + " answers", Clusters.PATIENCE, node.client()::cluster);

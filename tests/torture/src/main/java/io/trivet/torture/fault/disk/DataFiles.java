@@ -98,6 +98,15 @@ public final class DataFiles {
         }
     }
 
+    /** Deletes what a node that does not run knows of the others' progress. A power failure may do that too. */
+    public static void loseMarks(NodeProcess node) {
+        try {
+            Files.deleteIfExists(node.dataDir().resolve("raft/meta/marks"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Deletes the log, the vote and the snapshots of a node that does not run. */
     static void loseRaft(NodeProcess node) {
         try {
