@@ -240,10 +240,13 @@ public final class DataFolder implements AutoCloseable {
         if (FolderContent.isHalfMoved(root)) {
             throw interrupted(root);
         }
+        if (!Disk.exists(file) && isUnused(root)) {
+            return expected;
+        }
         Path copy = IdentityFile.copyOf(file);
         boolean takesCopy = IdentityFile.damage(file) != null && IdentityFile.damage(copy) == null;
         if (!takesCopy && !Disk.exists(file)) {
-            return isUnused(root) ? expected : null;
+            return null;
         }
         NodeIdentity identity = IdentityFile.read(takesCopy ? copy : file);
         if (expected != null && !identity.clusterId().equals(expected.clusterId())) {
@@ -263,11 +266,14 @@ public final class DataFolder implements AutoCloseable {
         return isUnused(root) && !Disk.exists(root.resolve(IDENTITY));
     }
 
-    /** Whether the folder is empty, apart from what a crash may have left of the first node.json. */
+    /**
+     * Whether the folder is empty, apart from what a crash may have left of the first node.json, and the copy, which a script for 0.5.0
+     * leaves when it deletes a node's files.
+     */
     private static boolean isUnused(Path root) throws IOException {
         return FolderContent.of(root).stream()
                 .map(path -> path.getFileName().toString())
-                .allMatch(List.of(IDENTITY, IDENTITY + ".new")::contains);
+                .allMatch(List.of(IDENTITY, IDENTITY + ".new", IDENTITY + ".copy", IDENTITY + ".copy.new")::contains);
     }
 
     private static DataFolderException interrupted(Path root) {

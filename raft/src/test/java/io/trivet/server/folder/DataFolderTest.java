@@ -2,6 +2,7 @@ package io.trivet.server.folder;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -55,6 +56,19 @@ class DataFolderTest {
     void when_folderHoldsOtherData_then_itIsRefusedAndNamed() throws Exception {
         Files.createDirectory(root.resolve("photos"));
         assertRefused("has data, such as photos, but no node.json");
+    }
+
+    @Test
+    void when_onlyTheCopyOfTheIdentityIsLeft_then_theFolderIsEmpty() throws Exception {
+        NodeIdentity before;
+        try (DataFolder first = DataFolder.open(config)) {
+            before = first.identity();
+        }
+        Files.delete(root.resolve("node.json"));
+        try (DataFolder second = DataFolder.open(config)) {
+            assertNotEquals(before.instance(), second.identity().instance());
+            assertNull(second.identityDamage());
+        }
     }
 
     @Test
@@ -207,6 +221,7 @@ class DataFolderTest {
     void when_theIdentityIsDamagedOrGone_then_itsCopyCounts() throws Exception {
         NodeIdentity member = member(null);
         try (DataFolder data = DataFolder.open(config)) {
+            data.prepareRaft();
             data.update(member);
             assertNull(data.identityDamage());
         }
