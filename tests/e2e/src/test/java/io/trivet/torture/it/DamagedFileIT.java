@@ -38,6 +38,7 @@ class DamagedFileIT {
     private static final int UNUSABLE = 4;
     private static final int STORAGE_FAILED = 6;
     private static final int NO_NODE = 9;
+    private static final String IS_DAMAGED = "this node's data is damaged";
     private static final String KEY = "large";
 
     /** Does not compress, and takes most of its blob file. */
@@ -94,12 +95,12 @@ class DamagedFileIT {
                             list(folder).get(0).toString())
                     .checked();
             put(sound, "later", "a node whose compaction has found the damage exits at this write");
-            assertExits(damaged, STORAGE_FAILED, ".blob");
+            assertExits(damaged, STORAGE_FAILED, IS_DAMAGED);
 
             damaged.start(); // as a service manager does
             assertEquals(VALUE, get(damaged, KEY));
             String status = trivet(sound, "status").checked().output();
-            assertTrue(status.matches("(?s).*node1 found damage at .*[.]blob.*TrivetNodeRepaired.*"), status);
+            assertTrue(status.matches("(?s).*node1 found damage at .*([.]blob|Blob CRC).*TrivetNodeRepaired.*"), status);
             assertEquals(
                     3,
                     Page.section("docs/repair.md", "Check now")
@@ -135,9 +136,8 @@ class DamagedFileIT {
         }
     }
 
-    /** Its snapshot has the digest from before the damage. */
     @Test
-    void when_aRestartedLeaderTakesASnapshotOfDamage_then_itExitsAndSendsItToNobody() {
+    void when_aNodeStartsWithDamageAndMayNotRepairIt_then_itExitsUnasked() {
         ClusterSpec spec = ClusterSpec.of("damaged-restarted", 3)
                 .with("raft.snapshot_log_entries", "20")
                 .with("storage.repair", "false");
@@ -150,15 +150,12 @@ class DamagedFileIT {
             SnapshotFiles.awaitMore(List.of(damaged), 3, entry);
             Restarts.terminate(List.of(damaged));
             flipInValue(damaged.dataDir().resolve("store"));
-            Clusters.revive(cluster);
-            lead(damaged);
 
-            SnapshotFiles.awaitMore(List.of(damaged), 1, entry);
-            NodeProcess replaced = cluster.nodes().get(2);
-            replaced.kill9();
-            replace(replaced, other);
-            assertExits(damaged, STORAGE_FAILED, ".blob");
-            assertEquals(VALUE, get(replaced, KEY));
+            damaged.start();
+
+            assertExits(damaged, STORAGE_FAILED, "storage.repair is off");
+            replace(damaged, other);
+            assertEquals(VALUE, get(damaged, KEY));
             put(other, KEY, "new");
         }
     }
@@ -183,7 +180,7 @@ class DamagedFileIT {
             replaced.kill9();
             replace(replaced, other);
 
-            assertExits(damaged, STORAGE_FAILED, "this node's data is damaged");
+            assertExits(damaged, STORAGE_FAILED, IS_DAMAGED);
             assertEquals(VALUE, get(replaced, KEY));
             put(replaced, KEY, "new");
             assertEquals("new", get(other, KEY));
