@@ -285,13 +285,13 @@ tests:
               summary: The raft certificate of b expires in 1d 0h 0m 0s
               runbook: docs/troubleshooting.md#a-certificate-ends
 
-  - name: a node that is damaged for ten minutes and then repaired, and one that differs
+  - name: a node that is damaged for ten minutes and has a repair of nearly three days ago, and one that differs
     interval: 1m
     input_series:
       - series: trivet_data_damaged{instance="a"}
         values: 1x9 0x10
       - series: trivet_repair_last_timestamp_seconds{instance="a", damage="store"}
-        values: _x10 600x4400
+        values: _x10 -258000x20
       - series: trivet_check_differs{instance="a"}
         values: 0x20
       - series: trivet_check_differs{instance="b"}
@@ -314,11 +314,11 @@ tests:
             exp_annotations:
               summary: The data of b differs from that of another member, and nothing proves which is right
               runbook: docs/troubleshooting.md#replicas-differ
-      - eval_time: 2d10m
+      - eval_time: 10m
         alertname: TrivetNodeRepaired
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, damage: store}
             exp_annotations:
-              summary: a found damage (store), and repaired it 2d 0h 0m 0s ago
+              summary: a found damage (store), and repaired it 2d 23h 50m 0s ago
               runbook: docs/troubleshooting.md#a-node-has-repaired-itself
-      - {eval_time: 3d11m, alertname: TrivetNodeRepaired, exp_alerts: []}
+      - {eval_time: 21m, alertname: TrivetNodeRepaired, exp_alerts: []}

@@ -354,7 +354,7 @@ class RestartTest {
 
             node.awaitReady();
             assertEquals("kept", get(node, "/v1/kv/k").text());
-            assertTrue(get(node, "/v1/cluster").text().contains("made its store anew from its own log"));
+            assertTrue(get(node, "/v1/cluster").text().contains("from its own sound files"));
         }
     }
 

@@ -182,7 +182,8 @@ final class DiskMonitor {
                 && voters.sound().stream().anyMatch(voter -> voter.status().integrity() != null)) {
             fatal.halt("this node's data is damaged; start it again, and it repairs itself: " + damage.detail(), null);
         } else if (voters.sound().size() >= voters.quorum()) {
-            fatal.halt("this node's data is damaged, and storage.repair is off; turn it on, or replace the node (docs/repair.md): " + damage.detail(), null);
+            String obstacle = repairs ? "no member with 0.6.0 can help" : "storage.repair is off";
+            fatal.halt("this node's data is damaged, and " + obstacle + ", so replace it: " + damage.detail(), null);
         }
     }
 

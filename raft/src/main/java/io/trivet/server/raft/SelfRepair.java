@@ -92,6 +92,7 @@ public final class SelfRepair {
             return inspection.position();
         } else if (!config.storage().repairs()) {
             requireOnlyFiles(damages);
+            LOG.warn("{}", repairIsOff(damages.get(0)));
             return inspection.position();
         }
         requireFewRepairs(damages.get(0));
@@ -139,10 +140,13 @@ public final class SelfRepair {
     private void requireOnlyFiles(List<Damage> damages) throws NotRepairedException {
         for (Damage damage : damages) {
             if (!damage.kind().isOfFile()) {
-                throw new NotRepairedException(
-                        damage.detail() + ". storage.repair is off: turn it on, or " + replacement());
+                throw new NotRepairedException(repairIsOff(damage));
             }
         }
+    }
+
+    private String repairIsOff(Damage damage) {
+        return damage.detail() + ". storage.repair is off: turn it on, or " + replacement();
     }
 
     /** A repair counts also if the clock was set back since. */
@@ -154,14 +158,14 @@ public final class SelfRepair {
         if (recent >= config.storage().maxRepairsPerDay()) {
             throw new NotRepairedException(
                     damage.detail() + ". " + config.nodeId() + " stays down, as it has repaired itself " + recent
-                            + " times within 24 hours (storage.max_repairs_per_day): its disk is bad. Change the disk, and "
+                            + " times within 24 hours (storage.max_repairs_per_day): its disk is bad, or its memory. Check both. Then "
                             + replacement());
         }
     }
 
     private String replacement() {
         return "move " + folder.root() + " away, run bin/trivet member replace " + config.nodeId()
-                + " --wait 0, and start the node";
+                + " --wait 0 --endpoint ANOTHER_MEMBER, and start the node";
     }
 
     /** Null when the node has no other member, and cannot repair itself alone. */

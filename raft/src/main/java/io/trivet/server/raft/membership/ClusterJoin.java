@@ -207,7 +207,8 @@ public final class ClusterJoin {
     private String lostItsDisk(NodeConfig.Member source, Introduction introduction) {
         String remedy =
                 "data_dir is right, its disk was lost, or its folder was removed, and what it has acknowledged with it. Replace it:"
-                        + " bin/trivet member replace " + config.nodeId() + endpoint(source);
+                        + " bin/trivet member replace " + config.nodeId() + endpoint(source)
+                        + " --wait 0, and start the node";
         if (introduction.confirmed()) {
             throw new NotAdmittedException("the data folder " + folder.root() + " is empty, but " + source.id()
                     + " says that " + config.nodeId() + " is a member that has data: if " + remedy);

@@ -207,7 +207,7 @@ public final class Rebuild implements Closeable {
         }
         throw new NotYetException(
                 sound.isEmpty()
-                        ? "for a sound member of 0.6.0 or later"
+                        ? "for a sound member: the others are down, damaged, or older than 0.6.0"
                         : "for a member that has the entries that it lacks");
     }
 
@@ -271,8 +271,8 @@ public final class Rebuild implements Closeable {
         }
         List<String> others =
                 log.used().stream().filter(id -> !id.equals(config.nodeId())).toList();
-        return "made its store anew "
-                + (others.isEmpty() ? "from its own log" : "with the log of " + String.join(" and ", others));
+        return "rebuilt its store, snapshot and log from its own sound files"
+                + (others.isEmpty() ? "" : " and the log of " + String.join(" and ", others));
     }
 
     /** A vote for itself keeps it from voting for another in a term in which it may have voted. */

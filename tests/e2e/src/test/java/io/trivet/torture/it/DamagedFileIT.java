@@ -100,7 +100,8 @@ class DamagedFileIT {
             damaged.start(); // as a service manager does
             assertEquals(VALUE, get(damaged, KEY));
             String status = trivet(sound, "status").checked().output();
-            assertTrue(status.matches("(?s).*node1 found damage at .*([.]blob|Blob CRC).*TrivetNodeRepaired.*"), status);
+            assertTrue(
+                    status.matches("(?s).*node1 found damage at .*([.]blob|Blob CRC).*TrivetNodeRepaired.*"), status);
             assertEquals(
                     3,
                     Page.section("docs/repair.md", "Check now")
