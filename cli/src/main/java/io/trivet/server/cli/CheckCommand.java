@@ -93,7 +93,7 @@ final class CheckCommand implements Callable<Integer> {
         }
         out.flush();
         if (!areSound) {
-            throw new ClusterException("not all members are known to be sound; see docs/repair.md");
+            throw new ClusterException("not all members have passed the check; see docs/repair.md");
         }
         return ExitCode.OK.code();
     }
