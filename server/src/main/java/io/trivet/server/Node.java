@@ -23,6 +23,7 @@ import io.trivet.server.raft.membership.NotAdmittedException;
 import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.Expiry;
@@ -121,6 +122,7 @@ public final class Node implements AutoCloseable {
 
     /** Damage that only the start finds is repaired by a second one. */
     private synchronized void startOrRepair(FatalErrorHandler exit) throws StartupException, InterruptedException {
+        JRaftGlobals.load();
         Names.cacheBriefly();
         ConfiguredFiles.check(config);
         DataFolder folder = opened(openFolder());

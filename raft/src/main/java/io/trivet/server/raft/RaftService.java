@@ -182,7 +182,6 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             memberThread = scheduler.timer("trivet-raft-members");
             diskThread = scheduler.timer("trivet-disk-monitor");
             appliedFile = new AppliedFile(scheduler, folder.raft());
-            JRaftGlobals.load();
             peers = new PeerService(config, folder);
             network = new MemberNetwork(scheduler, config, clients, tls, peers);
             storage = RaftStorage.open(
