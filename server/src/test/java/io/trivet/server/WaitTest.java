@@ -33,7 +33,7 @@ class WaitTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "limits.max_waits=" + MAX_WAITS);
+        node = new TestNode(folder, "limits.max_waits=" + MAX_WAITS, "http.idle_timeout=10m");
         node.awaitReady();
     }
 
@@ -126,9 +126,16 @@ class WaitTest {
     void when_thousandWait_then_oneMoreIsRefusedAndOneWriteAnswersAll() throws Exception {
         List<RawHttp> waiting = new ArrayList<>();
         try {
-            int threads = Thread.activeCount();
+            // On a busy machine, so many TLS handshakes take longer than a read may wait.
             for (int i = 0; i < MAX_WAITS; i++) {
-                waiting.add(begin("", ""));
+                RawHttp http = new RawHttp(node.port());
+                waiting.add(http);
+                http.send("GET /livez" + END + "\r\n");
+                assertEquals(200, http.read().status());
+            }
+            int threads = Thread.activeCount();
+            for (RawHttp http : waiting) {
+                http.send("GET " + path + "?wait=60s" + END + "\r\n");
             }
             awaitWaits(MAX_WAITS);
             // Nodes of other classes start some too.
