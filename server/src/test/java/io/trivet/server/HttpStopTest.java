@@ -12,6 +12,7 @@ import io.trivet.server.http.HttpServer;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
+import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -72,6 +73,9 @@ class HttpStopTest {
                 Thread client = new Thread(() -> ask(port, answers));
                 client.start();
                 clients.add(client);
+            }
+            if (i == 0) { // a TLS handshake may take longer than any of the pauses
+                Eventually.holds(() -> !answers.isEmpty());
             }
             Thread.sleep(i % 10);
             server.stop();
