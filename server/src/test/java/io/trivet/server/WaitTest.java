@@ -126,6 +126,7 @@ class WaitTest {
     void when_thousandWait_then_oneMoreIsRefusedAndOneWriteAnswersAll() throws Exception {
         List<RawHttp> waiting = new ArrayList<>();
         try {
+            int threads = Thread.activeCount();
             // On a busy machine, so many TLS handshakes take longer than a read may wait.
             for (int i = 0; i < MAX_WAITS; i++) {
                 RawHttp http = new RawHttp(node.port());
@@ -133,9 +134,8 @@ class WaitTest {
                 http.send("GET /livez" + END + "\r\n");
                 assertEquals(200, http.read().status());
             }
-            int threads = Thread.activeCount();
             for (RawHttp http : waiting) {
-                http.send("GET " + path + "?wait=60s" + END + "\r\n");
+                begin(http, "", "");
             }
             awaitWaits(MAX_WAITS);
             // Nodes of other classes start some too.
@@ -213,7 +213,10 @@ class WaitTest {
     }
 
     private RawHttp begin(String options, String headers) throws Exception {
-        RawHttp http = new RawHttp(node.port());
+        return begin(new RawHttp(node.port()), options, headers);
+    }
+
+    private RawHttp begin(RawHttp http, String options, String headers) throws Exception {
         http.send("GET " + path + "?wait=60s" + options + END + headers + "\r\n");
         return http;
     }
