@@ -35,7 +35,7 @@ final class RowDigest {
                     && family != Family.VALUES) { // a store without long values has the digest of earlier releases
                 update(family.rocksName());
             }
-            try (Cursor rows = view.rows(family, next == null ? new byte[0] : next, null)) {
+            try (Cursor rows = view.uncachedRows(family, next == null ? new byte[0] : next)) {
                 for (; rows.hasRow(); rows.next()) {
                     if (bytes >= end) {
                         next = rows.key();

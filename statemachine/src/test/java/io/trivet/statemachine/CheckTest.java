@@ -4,6 +4,7 @@ import static io.trivet.statemachine.TestLog.entry;
 import static io.trivet.statemachine.TestLog.put;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,6 +76,25 @@ class CheckTest {
             }
             assertEquals(HexFormat.of().formatHex(stopped.view(StoreView::digest)), digest);
             assertTrue(steps > 5);
+        }
+    }
+
+    @Test
+    void when_aDigestIsComputed_then_theBlockCacheStaysAsItIs() {
+        try (Store store = open("store")) {
+            for (int index = 1; index <= 500; index++) {
+                store.apply(List.of(entry(index, put("key/" + index, "x".repeat(500)))));
+            }
+            store.flush();
+        }
+        try (Store store = open("store");
+                ContentDigest digest = store.beginDigest()) {
+            long cached = store.figures().blockCacheBytes();
+
+            assertNotNull(digest.advance(Integer.MAX_VALUE));
+
+            long added = store.figures().blockCacheBytes() - cached;
+            assertTrue(added < digest.bytes() / 10, () -> added + " of " + digest.bytes() + " bytes are cached");
         }
     }
 

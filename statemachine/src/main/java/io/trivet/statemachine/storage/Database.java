@@ -297,7 +297,7 @@ public final class Database implements RowSource, AutoCloseable {
     /** The rows from a key on and before another as they are now. For the thread that writes, which must not until it is done with them. */
     public Cursor rows(Family family, byte[] from, byte @Nullable [] before) {
         checkOpen();
-        return new Cursor(this, family, scans(family, null), from, before, rocks.getLatestSequenceNumber());
+        return new Cursor(this, family, scans(family, null, true), from, before, rocks.getLatestSequenceNumber());
     }
 
     /** Everything as it is now. */
@@ -426,8 +426,9 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    private Scan.Source scans(Family family, @Nullable Snapshot snapshot) {
-        return (from, before, maxPassed) -> new Scan(rocks, folder, family(family), from, before, snapshot, maxPassed);
+    private Scan.Source scans(Family family, @Nullable Snapshot snapshot, boolean fillsCache) {
+        return (from, before, maxPassed) ->
+                new Scan(rocks, folder, family(family), from, before, snapshot, maxPassed, fillsCache);
     }
 
     void checkOpen() {
@@ -537,8 +538,17 @@ public final class Database implements RowSource, AutoCloseable {
 
         /** The rows from a key on and before another, null for no end. */
         public Cursor rows(Family family, byte[] from, byte @Nullable [] before) {
-            return new Cursor(
-                    Database.this, family, scans(family, snapshot), from, before, snapshot.getSequenceNumber());
+            return cursor(family, from, before, true);
+        }
+
+        /** The rows from a key on, for a pass over the whole store: it displaces nothing from the block cache. */
+        public Cursor uncachedRows(Family family, byte[] from) {
+            return cursor(family, from, null, false);
+        }
+
+        private Cursor cursor(Family family, byte[] from, byte @Nullable [] before, boolean fillsCache) {
+            Scan.Source scans = scans(family, snapshot, fillsCache);
+            return new Cursor(Database.this, family, scans, from, before, snapshot.getSequenceNumber());
         }
 
         @Override

@@ -28,6 +28,7 @@ final class Scan implements AutoCloseable {
     /**
      * @param folder that of the database, for messages
      * @param maxPassed how many deleted rows it passes before it gives up, 0 for any number
+     * @param fillsCache whether the blocks that it reads stay in the block cache
      */
     Scan(
             RocksDB rocks,
@@ -36,10 +37,13 @@ final class Scan implements AutoCloseable {
             byte[] from,
             byte @Nullable [] before,
             @Nullable Snapshot snapshot,
-            int maxPassed) {
+            int maxPassed,
+            boolean fillsCache) {
         this.folder = folder;
         start = new Slice(from);
-        options.setIterateLowerBound(start).setMaxSkippableInternalKeys(maxPassed);
+        options.setIterateLowerBound(start)
+                .setMaxSkippableInternalKeys(maxPassed)
+                .setFillCache(fillsCache);
         end = before == null ? null : new Slice(before);
         if (end != null) {
             options.setIterateUpperBound(end);
