@@ -52,6 +52,7 @@ class SickLeaderIT {
             assertEquals("old", get(sick, "cold"));
             restart(sick);
             lead(sick);
+            assertEquals(0, trivet(sick, "check").exitCode()); // follows each start, and must leave the record cold
 
             sick.hangingDisk().orElseThrow().on("reads");
 
