@@ -33,11 +33,17 @@ class SabotageIT {
         assertFound(sabotage, 1, seconds, "", faults);
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("release:sabotage-disk")
-    @CsvSource({"unsynced-log, power-loss, 10", "snapshot-misses-writes, 'snapshot,kill', 20"})
-    void when_theDiskLacksWrites_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
-        assertFound(sabotage, 1, seconds, "", faults);
+    void when_theDiskLacksWrites_then_tortureFindsAViolation() {
+        assertFound("unsynced-log", 1, 10, "", "power-loss");
+    }
+
+    /** It shows only if a quorum writes while a node is away. With two faults at once, a busy machine seldom has one. */
+    @Test
+    @Tag("release:sabotage-disk")
+    void when_aSnapshotLacksWrites_then_tortureFindsAViolation() {
+        assertFound("snapshot-misses-writes", 1, 20, "", "snapshot", "--at-once", "1");
     }
 
     @ParameterizedTest
