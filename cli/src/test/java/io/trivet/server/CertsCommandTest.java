@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.trivet.server.cli.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +77,40 @@ class CertsCommandTest {
         assertEquals("nobody", Files.getOwner(Path.of(cert("solo.key"))).getName());
         assertEquals("root", Files.getOwner(Path.of(cert("me.key"))).getName());
         assertEquals("root", Files.getOwner(Path.of(cert("ca.key"))).getName());
+    }
+
+    /** Such as that of kubeadm. */
+    @Test
+    void when_theAuthorityHasAnRsaKey_then_itSignsWhatOpensslAccepts() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "skipped: there is no openssl");
+        Files.createDirectory(Path.of(certs()));
+        openssl(
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-subj",
+                "/CN=etcd-ca",
+                "-keyout",
+                cert("ca.key"),
+                "-out",
+                cert("ca.crt"));
+        assertEquals(0, run("certs", certs(), "--client", "me"), output::toString);
+        openssl("verify", "-CAfile", cert("ca.crt"), cert("me.crt"));
+
+        Files.copy(Path.of(cert("me.key")), Path.of(cert("ca.key")), StandardCopyOption.REPLACE_EXISTING);
+        assertEquals(2, run("certs", certs(), "--client", "me"), output::toString);
+        assertTrue(output.toString().contains("ca.key is not the key of"), output::toString);
+    }
+
+    private static void openssl(String... arguments) throws Exception {
+        Process process = new ProcessBuilder(Stream.concat(Stream.of("openssl"), Stream.of(arguments))
+                        .toList())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), said);
     }
 
     @Test

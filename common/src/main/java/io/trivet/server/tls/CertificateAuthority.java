@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
+import org.wildfly.security.asn1.DERDecoder;
 import org.wildfly.security.x500.GeneralName;
 import org.wildfly.security.x500.cert.AuthorityKeyIdentifierExtension;
 import org.wildfly.security.x500.cert.BasicConstraintsExtension;
@@ -30,11 +31,13 @@ import org.wildfly.security.x500.cert.SubjectAlternativeNamesExtension;
 import org.wildfly.security.x500.cert.SubjectKeyIdentifierExtension;
 import org.wildfly.security.x500.cert.X509CertificateBuilder;
 
-/** Issues the certificates of a cluster, for those who have no authority of their own. Its keys are for the curve P-256. */
+/** Issues the certificates of a cluster, for those who have no authority of their own. The keys that it makes are for the curve P-256. */
 public final class CertificateAuthority {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
     static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
     static final String FOR_CLIENTS = "1.3.6.1.5.5.7.3.2";
+
+    private static final String SUBJECT_KEY_ID = "2.5.29.14";
 
     /** Clocks differ; who is a little behind accepts a new certificate all the same. */
     private static final Duration BACKDATED = Duration.ofHours(1);
@@ -74,12 +77,20 @@ public final class CertificateAuthority {
         }
     }
 
-    /** An authority whose files were written before. */
+    /** An authority whose files were written before, by this class or by another program. */
     public static CertificateAuthority read(Path certificateFile, Path keyFile) throws TlsException {
         X509Certificate certificate =
                 PemFile.read(certificateFile).certificates().get(0);
-        return new CertificateAuthority(
-                new Credential(certificate, PemFile.read(keyFile).privateKey()));
+        PrivateKey key = PemFile.read(keyFile).privateKey();
+        if (certificate.getVersion() >= 3 && certificate.getBasicConstraints() < 0) {
+            throw new TlsException(certificateFile + " is not the certificate of a CA", null);
+        } else if (!KeyMaterial.fits(key, certificate.getPublicKey())) {
+            throw new TlsException(keyFile + " is not the key of " + certificateFile, null);
+        } else if (!List.of("RSA", "EC").contains(key.getAlgorithm())) {
+            throw new TlsException(
+                    keyFile + " is a key for " + key.getAlgorithm() + ", and only RSA and EC keys can sign here", null);
+        }
+        return new CertificateAuthority(new Credential(certificate, key));
     }
 
     /** The authority's own certificate and key. */
@@ -106,8 +117,8 @@ public final class CertificateAuthority {
             X509CertificateBuilder certificate = certificate(new X500Principal("CN=" + name), keys.getPublic(), valid)
                     .setIssuerDn(own.certificate.getSubjectX500Principal())
                     .setSigningKey(own.key)
-                    .addExtension(
-                            new AuthorityKeyIdentifierExtension(keyId(own.certificate.getPublicKey()), null, null))
+                    .setSignatureAlgorithmName(KeyMaterial.signatureAlgorithm(own.key))
+                    .addExtension(new AuthorityKeyIdentifierExtension(ownKeyId(), null, null))
                     .addExtension(new KeyUsageExtension(true, KeyUsage.digitalSignature))
                     .addExtension(new ExtendedKeyUsageExtension(false, uses));
             if (!names.isEmpty()) {
@@ -117,6 +128,14 @@ public final class CertificateAuthority {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM cannot make certificates", e);
         }
+    }
+
+    /** Programs differ in how they compute it, and OpenSSL finds an issuer by it. */
+    private byte[] ownKeyId() throws GeneralSecurityException {
+        byte[] extension = own.certificate.getExtensionValue(SUBJECT_KEY_ID);
+        return extension == null
+                ? keyId(own.certificate.getPublicKey())
+                : new DERDecoder(new DERDecoder(extension).decodeOctetString()).decodeOctetString();
     }
 
     private static GeneralName generalName(String host) {

@@ -120,7 +120,7 @@ public record KeyMaterial(
     }
 
     /** Whether one verifies what the other has signed. */
-    private static boolean fits(PrivateKey privateKey, PublicKey publicKey) {
+    static boolean fits(PrivateKey privateKey, PublicKey publicKey) {
         if (!privateKey.getAlgorithm().equals(publicKey.getAlgorithm())) {
             return false;
         }
