@@ -33,7 +33,7 @@ final class AccountChanges {
     }
 
     /** Returns false when there is no room for it. */
-    private boolean change(AccountChange change, long index) {
+    boolean change(AccountChange change, long index) {
         boolean isOn = tokens.isOn();
         boolean fits = true;
         if (change instanceof AccountChange.Enable enable) {

@@ -146,6 +146,8 @@ final class Applier {
             return List.of(takeOver(entry, takeOver, pending));
         } else if (writes.get(0).command() instanceof Command.Check check) {
             return List.of(check(entry, check, pending));
+        } else if (writes.get(0).command() instanceof Command.Migrate migrate && pending.useToken(writes.get(0))) {
+            return List.of(migrate(entry, migrate, pending));
         }
         List<Outcome> outcomes = new ArrayList<>(writes.size());
         for (int i = 0; i < writes.size(); i += LOOKED_UP_AT_ONCE) {
@@ -218,9 +220,24 @@ final class Applier {
 
     private static Outcome underLock(Write write, long index, ApplyBatch pending) {
         HeldLock lock = write.lock();
+        if (pending.isMigrating() && changesRecords(write.command())) {
+            return new Outcome.NotPossible(pending.state().revision(), Reason.MIGRATING, 0);
+        }
         return lock == null || pending.locking().isHeld(lock.key(), lock.fencingToken())
                 ? execute(write.command(), index, pending)
                 : new Outcome.NotPossible(pending.state().revision(), Reason.LOCK_LOST, 0);
+    }
+
+    /** Whether a client would change records or leases with it. */
+    private static boolean changesRecords(Command command) {
+        return command instanceof Command.Put
+                || command instanceof Command.Delete
+                || (command instanceof Command.Transaction transaction && transaction.isWrite())
+                || command instanceof Command.Lock
+                || command instanceof Command.RenewLock
+                || command instanceof Command.GrantLease
+                || command instanceof Command.RenewLease
+                || command instanceof Command.EndLease;
     }
 
     private static Outcome execute(Command command, long index, ApplyBatch pending) {
@@ -269,6 +286,7 @@ final class Applier {
         return command instanceof Command.EndLease
                 || command instanceof Command.Expire
                 || command instanceof Command.TakeOver
+                || command instanceof Command.Migrate
                 || (command instanceof Command.Transaction transaction && transaction.hasRange());
     }
 
@@ -366,7 +384,26 @@ final class Applier {
         published.publish(before.withCompactedRevision(before.revision()));
         pending.flush();
         pending.write();
+        published.publishRare(database);
         published.replaced();
         return new Outcome.MembersChanged(pending.state().revision(), true);
+    }
+
+    /** As a takeover, it is one batch behind everything else. */
+    private Outcome migrate(Entry entry, Command.Migrate migrate, ApplyBatch pending) {
+        pending.lookUp(List.of()); // forgets rows that the step may replace
+        Migrating step = new Migrating(database, pending, published.migration());
+        Outcome outcome = step.apply(migrate, entry.index());
+        pending.advance(entry.index(), entry.term());
+        if (step.replacesRecords()) {
+            published.publish(
+                    published.state().withCompactedRevision(pending.state().compactedRevision()));
+        }
+        pending.write();
+        published.publishRare(database);
+        if (step.replacesRecords()) {
+            published.replaced();
+        }
+        return outcome;
     }
 }

@@ -227,6 +227,37 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         setRow(key, previous, LongValues.inPlaceOf(previous, whole));
     }
 
+    /**
+     * Makes a row the key's, without a revision and without a history.
+     *
+     * @param whole null for none
+     */
+    void load(byte[] key, byte @Nullable [] whole) {
+        byte[] previous = currentRow(key);
+        if (previous != null && RecordCodec.isValueApart(previous)) {
+            batch.deleteValue(LongValues.key(previous), RecordCodec.bytesApart(previous));
+        }
+        setRow(key, previous, whole == null ? null : values.put(batch, whole));
+        int keysMore = (whole == null ? 0 : 1) - (previous == null ? 0 : 1);
+        state = state.withKeys(state.keys() + keysMore);
+    }
+
+    /** Makes a revision the store's, and the only one that is readable. There must be no history. */
+    void skipTo(long revision) {
+        state = new StoreState(
+                state.appliedIndex(), state.appliedTerm(), revision, revision, state.wallMillis(), state.keys());
+    }
+
+    /** Whether a migration from etcd is not finished. Its steps are written at once, so the published state tells. */
+    boolean isMigrating() {
+        return published.migration() != null;
+    }
+
+    /** The wall clock of the entry. */
+    long now() {
+        return now;
+    }
+
     /** The first record of a key. */
     KeyRecord created(long revision, String contentType, byte[] value) {
         return following(new Version(0, revision, 0, 0), revision, contentType, value);

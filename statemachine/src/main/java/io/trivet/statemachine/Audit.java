@@ -1,6 +1,7 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.changes.ChangePosition;
+import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.expiry.ExpiryAudit;
@@ -127,17 +128,19 @@ final class Audit {
     }
 
     private static void requireSound(byte[] key, KeyRecord record) {
-        long writesSinceCreation = record.version() - 1;
-        long revisionsSinceCreation = record.modRevision() - record.createRevision();
-        boolean sound = record.createRevision() >= 1
-                && writesSinceCreation >= 0
-                && revisionsSinceCreation >= writesSinceCreation
-                && (revisionsSinceCreation == 0) == (writesSinceCreation == 0);
+        boolean sound = CopiedRecord.isSound(record.createRevision(), record.modRevision(), record.version());
         require(sound, "a record's version contradicts its revisions", key);
     }
 
+    /** Without those of a {@linkplain Meta#putRecalled recalled} revision, which lack the records before them. */
+    private Cursor wholeChanges() {
+        return Meta.recalled(view) == state.compactedRevision()
+                ? view.rows(Family.CHANGES, Keys.change(state.compactedRevision() + 1, 0), null)
+                : view.rows(Family.CHANGES);
+    }
+
     private void auditChanges() {
-        try (Cursor rows = view.rows(Family.CHANGES)) {
+        try (Cursor rows = wholeChanges()) {
             for (long revision = state.compactedRevision() + 1; revision <= state.revision(); revision++) {
                 int ordinal = 0;
                 while (rows.hasRow() && Arrays.equals(rows.key(), Keys.change(revision, ordinal))) {
@@ -158,7 +161,7 @@ final class Audit {
 
     /** Names the first change whose record is not there. */
     private void requireRecords() {
-        try (Cursor rows = view.rows(Family.CHANGES)) {
+        try (Cursor rows = wholeChanges()) {
             for (; rows.hasRow(); rows.next()) {
                 ByteBuffer key = ByteBuffer.wrap(rows.key());
                 long revision = key.getLong();

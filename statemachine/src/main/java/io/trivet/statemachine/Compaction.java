@@ -61,7 +61,7 @@ final class Compaction {
             }
             batch.delete(Family.HISTORY, Keys.note(first), Keys.note(end));
             SupersededValues.delete(database, batch, first, end);
-            batch.delete(Family.CHANGES, Keys.change(first, 0), Keys.change(end, 0));
+            batch.delete(Family.CHANGES, Keys.change(first - 1, 0), Keys.change(end, 0)); // with a recalled revision
             Meta.putState(batch, goal);
             database.write(batch);
         }

@@ -44,6 +44,9 @@ final class Expiration {
     Outcome expire(Command.Expire expire) {
         batch.indexOlderLocks();
         batch.expireTokens();
+        if (batch.isMigrating()) { // etcd ends its leases, and the migration follows
+            return new Outcome.RecordsDeleted(batch.state().revision(), 0);
+        }
         expireRecords(expire.keys());
         for (long id : expire.leases()) {
             Lease lease = batch.leases().lease(id);

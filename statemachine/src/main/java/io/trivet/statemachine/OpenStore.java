@@ -64,6 +64,7 @@ record OpenStore(
         Leases leases = new Leases(database);
         PublishedState published =
                 new PublishedState(state, Meta.membership(database), Meta.level(database), leases.time());
+        published.publishRare(database);
         CurrentRecords latest = new CurrentRecords(database, rows);
         Applier applier = new Applier(database, latest, published, leases);
         return new OpenStore(

@@ -6,8 +6,12 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.LongValues;
+import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.Migration;
+import io.trivet.statemachine.storage.RowSource;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What readers know of the apply thread's work. The apply thread alone writes it; any thread reads it.
@@ -24,6 +28,8 @@ final class PublishedState {
     private volatile int level;
     private volatile ClusterTime time;
     private volatile Accounts accounts = Accounts.NONE;
+    private volatile @Nullable Migration migration;
+    private volatile long recalled;
     private volatile List<ChangeListener> listeners = List.of();
 
     PublishedState(StoreState state, Membership membership, int level, ClusterTime time) {
@@ -117,5 +123,20 @@ final class PublishedState {
 
     void publish(Accounts changed) {
         accounts = changed;
+    }
+
+    @Nullable Migration migration() {
+        return migration;
+    }
+
+    /** The first revision whose changes are known. */
+    long firstChange() {
+        return state.firstChange(recalled);
+    }
+
+    /** Publishes what only a migration, a restore and a takeover change. */
+    void publishRare(RowSource rows) {
+        migration = Migration.of(rows);
+        recalled = Meta.recalled(rows);
     }
 }

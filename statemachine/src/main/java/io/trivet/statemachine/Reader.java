@@ -103,8 +103,22 @@ final class Reader {
         if (revision < compacted) {
             return new PastRead.Compacted(compacted);
         } else if (row != null && record == null) {
-            throw LongValues.lost(row);
+            return readAtInView(key, revision);
         }
         return new PastRead.At(Objects.requireNonNull(withExpiry(new Read(revision, record), true)));
+    }
+
+    /** A migration's copy may have replaced the record since its row was read. Otherwise the value is lost, and this throws. */
+    private PastRead readAtInView(byte[] key, long revision) {
+        try (View view = database.view()) {
+            long compacted = Meta.state(view).compactedRevision();
+            if (revision < compacted) {
+                return new PastRead.Compacted(compacted);
+            }
+            byte[] row = new History(view, () -> compacted).rowAt(key, view.get(Family.LATEST, key), revision);
+            KeyRecord record = row == null ? null : new LongValues(view).record(row);
+            return new PastRead.At(
+                    new Read(revision, record == null ? null : ExpiryRows.withExpiry(view, published.time(), record)));
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.DatabaseFiles;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
+import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.RowCache;
 import io.trivet.statemachine.storage.StoreFigures;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -222,6 +223,11 @@ public final class Store implements AutoCloseable {
         return state().compactedRevision();
     }
 
+    /** The first revision whose changes are known: the one behind the compacted one, or after a restore, takeover or migration that itself. */
+    public long firstChange() {
+        return live.published().firstChange();
+    }
+
     /** How many keys have a record. */
     public long keys() {
         return state().keys();
@@ -264,6 +270,11 @@ public final class Store implements AutoCloseable {
     /** Who is a member of the cluster, as the last entry applied that said so; {@link Membership#NONE} before it. */
     public Membership membership() {
         return live.published().membership();
+    }
+
+    /** The migration from etcd that is not finished; null when there is none. Any thread; a plain read of memory. */
+    public @Nullable Migration migration() {
+        return live.published().migration();
     }
 
     /** The cluster's {@link Level}, as the last entry applied that raised it. Any thread; a plain read of memory. */

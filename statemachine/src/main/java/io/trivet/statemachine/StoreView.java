@@ -21,6 +21,8 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.Migration;
+import io.trivet.statemachine.storage.StoreState;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -116,7 +118,19 @@ public final class StoreView {
                 .mapToLong(time::end)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        return ExpiryRows.findDue(view, most).orAt(nextToken); // any Expire removes the tokens that are over
+        Due due = Migration.of(view) == null
+                ? ExpiryRows.findDue(view, most)
+                : new Due(List.of(), List.of(), time.millis(), Long.MAX_VALUE);
+        return due.orAt(nextToken); // any Expire removes the tokens that are over
+    }
+
+    public StoreState state() {
+        return Meta.state(view);
+    }
+
+    /** The migration from etcd that is not finished; null when there is none. */
+    public @Nullable Migration migration() {
+        return Migration.of(view);
     }
 
     /**

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionRun {
     /** How many records one revision may replace or delete, and of how many bytes: all are in memory until they are written. */
-    private static final int MAX_CHANGES = 100_000;
+    static final int MAX_CHANGES = 100_000;
 
-    private static final long MAX_CHANGED_BYTES = 64 << 20;
+    static final long MAX_CHANGED_BYTES = 64 << 20;
 
     /** How many records that it has deleted before a transaction may pass; each operation on a range passes those in it anew. */
     private static final int MAX_PASSED = 1_000_000;

@@ -12,6 +12,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Comparison.Relation;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -20,6 +21,7 @@ import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.MigrationStep;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.command.Permission;
@@ -129,6 +131,36 @@ class GoldenBytesTest {
     void when_checkIsEncoded_then_bytesAreGolden() {
         requireProposal("06" + CLOCK + "0000000000000000" + "00000001" + "20" + "01", new Command.Check(true));
         requireOutcome("01" + "11" + "0000000000000005" + "0000000000000009", new Outcome.Checked(5, 9));
+    }
+
+    @Test
+    void when_migrationIsEncoded_then_bytesAreGolden() {
+        byte[] key = {'k'};
+        String ofKey = "00000001" + "6b";
+        List<CopiedRecord> records = List.of(new CopiedRecord(key, 2, 5, 3, 9, new byte[] {'v'}));
+        String ofRecords = "00000001" + ofKey + number(2) + number(5) + number(3) + number(9) + "00000001" + "76";
+        requireStep("01" + number(5), new MigrationStep.Begin(5));
+        requireStep(
+                "02" + number(5) + "01" + ofKey + number(6) + "00" + ofRecords,
+                new MigrationStep.Copy(
+                        new MigrationStep.Position(5, key), new MigrationStep.Position(6, null), records));
+        requireStep("03" + ofRecords, new MigrationStep.Follow(records));
+        requireStep("04" + number(5) + "00000001" + ofKey, new MigrationStep.Recall(5, List.of(key)));
+        requireStep(
+                "05" + "00000001" + number(9) + number(60) + number(20),
+                new MigrationStep.SetLeases(List.of(new MigrationStep.CopiedLease(9, 60, 20))));
+        requireStep("06" + number(5) + "00000000", new MigrationStep.Finish(5, List.of()));
+        requireStep("07", new MigrationStep.Abort());
+        requireOutcome("01" + "12" + number(5), new Outcome.Migrated(5));
+    }
+
+    private static void requireStep(String bytes, MigrationStep step) {
+        requireProposal(
+                "06" + CLOCK + number(0) + "00000001" + "21" + number(-2) + bytes, new Command.Migrate(-2, step));
+    }
+
+    private static String number(long number) {
+        return HexFormat.of().toHexDigits(number);
     }
 
     @Test

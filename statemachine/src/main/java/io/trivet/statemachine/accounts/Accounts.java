@@ -1,5 +1,6 @@
 package io.trivet.statemachine.accounts;
 
+import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
@@ -57,6 +58,19 @@ public record Accounts(
         List<Token> named =
                 withName(name).filter(token -> token.login() == null).limit(2).toList();
         return named.size() == 1 ? named.get(0) : null;
+    }
+
+    /** Whether a change would make a user or a role whose name is taken. */
+    public boolean hasNameOf(AccountChange change) {
+        return (change instanceof AccountChange.PutUser put && user(put.name()) != null)
+                || (change instanceof AccountChange.PutRole role
+                        && roles.containsKey(role.role().name()));
+    }
+
+    /** Whether the user root has the role root, as it must while authentication is on. */
+    public boolean hasRoot() {
+        Token root = user(Role.ROOT);
+        return root != null && root.login() != null && root.login().isRoot();
     }
 
     /** The tokens that are users. */

@@ -50,7 +50,8 @@ public final class ChangeReader {
 
     public static ChangesResult read(View view, ChangesRequest request) {
         StoreState state = Meta.state(view);
-        if (request.revision() <= state.compactedRevision()) {
+        if (request.revision() <= state.compactedRevision()
+                && request.revision() < state.firstChange(Meta.recalled(view))) {
             return new ChangesResult.Compacted(state.compactedRevision());
         } else if (request.revision() > state.revision()) {
             return new ChangesResult.Page(List.of(), request.revision(), request.ordinal());

@@ -39,7 +39,7 @@ import java.util.function.LongConsumer;
  * @param digest the trailer's 64 digits: what tells one backup from every other
  */
 public record BackupFile(CheckpointManifest manifest, long bytes, String digest) {
-    static final String MAGIC = "trivet-backup ";
+    public static final String MAGIC = "trivet-backup ";
     static final int VERSION = 1;
 
     /** The trailer's digits and its newline. */

@@ -4,9 +4,8 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
-import io.trivet.statemachine.storage.SupersededValues;
 
 /** What a restore and a takeover both do to a store, because the old cluster may have gone on from this state. */
 public final class Rebase {
@@ -22,9 +21,10 @@ public final class Rebase {
     public static StoreState into(
             Database database, Batch batch, StoreState state, Leases leases, int level, long bump) {
         StoreState rebased = state.rebased(bump);
-        SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1);
-        batch.clear(Family.HISTORY);
-        batch.clear(Family.CHANGES);
+        Meta.forgetHistory(database, batch, state);
+        if (level >= Level.SIXTH_RELEASE && bump > 0) {
+            Meta.putRecalled(batch, rebased.revision()); // it has changed nothing, so a watch may begin there
+        }
         if (level >= Level.THIRD_RELEASE) {
             leases.skipIds(batch);
         }

@@ -67,8 +67,9 @@ public sealed interface AccountChange {
     /**
      * What a token has that is a user: a password, from which its secret follows, and roles, which say what it allows.
      *
-     * @param salt makes equal passwords have different secrets; empty for a user without a password
-     * @param rounds how often the password is hashed
+     * @param salt makes equal passwords have different secrets; empty for a user without a password. From the sixth release on it is the
+     *     password's bcrypt hash, as etcd keeps it
+     * @param rounds how often the password is hashed; 0 for one from etcd that was not used yet, so that its secret is not known
      * @param roles their names, sorted
      */
     record Login(byte[] salt, int rounds, List<String> roles) {
@@ -80,6 +81,11 @@ public sealed interface AccountChange {
 
         public boolean hasPassword() {
             return salt.length > 0;
+        }
+
+        /** Whether only its bcrypt hash is known. */
+        public boolean awaitsFirstUse() {
+            return hasPassword() && rounds == 0;
         }
 
         /** The same user with other roles. */

@@ -726,4 +726,37 @@ public sealed interface Command {
             return false; // the index of the entry names the digest
         }
     }
+
+    /**
+     * A step of a migration from etcd.
+     *
+     * @param source the id of etcd's cluster, which is not 0 unless the step is {@link MigrationStep.Abort}
+     */
+    record Migrate(long source, MigrationStep step) implements Command {
+        static final int KIND = 33;
+
+        @Override
+        public void write(ByteWriter out) {
+            step.write(out.unsignedByte(KIND).number(source));
+        }
+
+        static Migrate read(ByteReader in) {
+            return new Migrate(in.number(), MigrationStep.read(in));
+        }
+
+        @Override
+        public int expectedBytes() {
+            return Write.FIXED_BYTES + step.expectedBytes();
+        }
+
+        @Override
+        public int level() {
+            return Level.SIXTH_RELEASE;
+        }
+
+        @Override
+        public boolean sharesEntry() {
+            return false; // it is written by itself
+        }
+    }
 }

@@ -16,7 +16,8 @@ package io.trivet.statemachine.command;
  *       have the order of its operations, and there are users and roles
  *   <li>the fifth release: {@link Command.TakeOver}, which raises a store of any level to this one; members ask each other
  *       for their metrics
- *   <li>the sixth release: long values are stored apart from their rows, locks have an index, and replicas are compared by {@link Command.Check}
+ *   <li>the sixth release: long values are stored apart from their rows, locks have an index, replicas are compared by {@link Command.Check},
+ *       and etcd is copied by {@link Command.Migrate}
  * </ol>
  */
 public final class Level {

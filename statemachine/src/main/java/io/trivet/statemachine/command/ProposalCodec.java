@@ -175,6 +175,7 @@ public final class ProposalCodec {
             case Command.RaiseLevel.KIND -> Command.RaiseLevel.read(in);
             case Command.TakeOver.KIND -> Command.TakeOver.read(in);
             case Command.Check.KIND -> Command.Check.read(in);
+            case Command.Migrate.KIND -> Command.Migrate.read(in);
             default -> throw in.malformed("a command of kind " + kind);
         };
     }

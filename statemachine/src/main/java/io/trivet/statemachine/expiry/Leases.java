@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +101,24 @@ public final class Leases {
         Lease lease = new Lease(id, grant.ttl(), ExpiryTime.from(time.millis(), grant.ttlMillis()), 0, 0, token);
         put(batch, lease);
         return lease;
+    }
+
+    /**
+     * Makes a lease as another cluster has it, or sets its time. The leader that is there does not renew it.
+     *
+     * @param ttl at least 1, in seconds
+     * @param left how many of them
+     */
+    public void copy(Batch batch, long id, long ttl, long left) {
+        Lease old = lease(id);
+        if (old != null) {
+            remove(batch, old);
+        }
+        ExpiryTime expiry =
+                new ExpiryTime(TimeUnit.SECONDS.toMillis(ttl), time.millis() + TimeUnit.SECONDS.toMillis(left));
+        put(batch, new Lease(id, ttl + "s", expiry, old == null ? 0 : old.keys(), old == null ? 0 : old.bytes(), ""));
+        time = new ClusterTime(time.millis(), time.term(), time.leaderless(), 0);
+        batch.put(Family.META, ExpiryRows.TIME, time.encode());
     }
 
     private long nextLease(Batch batch, long wallMillis) {

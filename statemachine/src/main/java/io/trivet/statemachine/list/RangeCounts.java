@@ -7,6 +7,7 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.LongValues;
+import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.Arrays;
 import java.util.Map;
@@ -136,6 +137,10 @@ public final class RangeCounts {
 
     /** Returns whether the spans are of the view's revision now. */
     private boolean advanceTo(View view, StoreState state) {
+        if (state.revision() == state.compactedRevision() && Migration.isCopying(view)) {
+            clear();
+            return false;
+        }
         if (revision < state.revision()) {
             boolean isCorrected = false;
             try {

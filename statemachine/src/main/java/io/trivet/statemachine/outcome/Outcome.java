@@ -99,7 +99,13 @@ public sealed interface Outcome {
         /** A revision that is to be read does not exist yet. */
         FUTURE_REVISION,
         /** Users or roles were changed since the change was decided. */
-        ACCOUNTS_CHANGED
+        ACCOUNTS_CHANGED,
+        /** Clients do not write during a migration from etcd. */
+        MIGRATING,
+        /** The store is not as a step of a migration expects it. */
+        MIGRATION_ELSEWHERE,
+        /** A change of etcd does not follow from the records that were copied. */
+        MIGRATION_DIFFERS
     }
 
     /**
@@ -173,6 +179,9 @@ public sealed interface Outcome {
      * @param index that of the check's log entry
      */
     record Checked(long revision, long index) implements Outcome {}
+
+    /** A step of a migration was done. */
+    record Migrated(long revision) implements Outcome {}
 
     /**
      * The leader did not let the command into the log, as a member has no disk space for more data. No replica sees this.

@@ -37,6 +37,7 @@ public final class OutcomeCodec {
     private static final int WAITING = 15;
     private static final int TOKEN_WRITTEN = 16;
     private static final int CHECKED = 17;
+    private static final int MIGRATED = 18;
 
     /** Not of a log entry; those count up from 1. */
     private static final int OUT_OF_SPACE = 255;
@@ -101,6 +102,8 @@ public final class OutcomeCodec {
             out.unsignedByte(TOKEN_WRITTEN).number(written.revision());
         } else if (outcome instanceof Outcome.Checked checked) {
             out.unsignedByte(CHECKED).number(checked.revision()).number(checked.index());
+        } else if (outcome instanceof Outcome.Migrated migrated) {
+            out.unsignedByte(MIGRATED).number(migrated.revision());
         } else if (outcome instanceof Outcome.OutOfSpace refusal) {
             out.unsignedByte(OUT_OF_SPACE).number(refusal.revision()).text(refusal.shortage());
         } else {
@@ -166,6 +169,8 @@ public final class OutcomeCodec {
             return new Outcome.TokenWritten(in.counter());
         } else if (kind == CHECKED) {
             return new Outcome.Checked(in.counter(), in.counter());
+        } else if (kind == MIGRATED) {
+            return new Outcome.Migrated(in.counter());
         } else if (kind == OUT_OF_SPACE) {
             return new Outcome.OutOfSpace(in.counter(), in.text());
         }

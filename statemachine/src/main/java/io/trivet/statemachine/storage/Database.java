@@ -470,7 +470,7 @@ public final class Database implements RowSource, AutoCloseable {
         }
 
         /** Deletes a long value of some length. */
-        void deleteValue(byte[] key, int length) {
+        public void deleteValue(byte[] key, int length) {
             delete(Family.VALUES, key);
             deletedValueBytes += length;
         }

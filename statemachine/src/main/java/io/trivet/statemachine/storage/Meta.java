@@ -27,6 +27,7 @@ public final class Meta {
     private static final byte[] FORMAT_NAME = name("format");
     private static final byte[] CLUSTER = name("cluster");
     private static final byte[] MEMBERS = name("members");
+    private static final byte[] RECALLED = name("recalled");
 
     private Meta() {}
 
@@ -74,6 +75,28 @@ public final class Meta {
     public static Membership membership(Database database) {
         byte[] row = database.get(Family.META, MEMBERS);
         return row == null ? Membership.NONE : Membership.decode(row);
+    }
+
+    /** Notes that {@code changes} has all changes of the compacted revision, if without the records before them. There may be none. */
+    public static void putRecalled(Batch batch, long compactedRevision) {
+        batch.put(
+                Family.META,
+                RECALLED,
+                ByteBuffer.allocate(Long.BYTES).putLong(compactedRevision).array());
+    }
+
+    /** Has a batch forget the whole history. */
+    public static void forgetHistory(Database database, Batch batch, StoreState state) {
+        SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1);
+        batch.clear(Family.HISTORY);
+        batch.clear(Family.CHANGES);
+        batch.delete(Family.META, RECALLED);
+    }
+
+    /** The revision that {@link #putRecalled} has noted, which may be compacted since; -1 for none. */
+    public static long recalled(RowSource rows) {
+        byte[] row = rows.get(Family.META, RECALLED);
+        return row == null ? -1 : ByteBuffer.wrap(row).getLong();
     }
 
     public static void putState(Batch batch, StoreState state) {

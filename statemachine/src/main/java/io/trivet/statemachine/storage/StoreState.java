@@ -29,6 +29,19 @@ public record StoreState(
         return new StoreState(appliedIndex, appliedTerm, revision, compacted, wallMillis, keys);
     }
 
+    public StoreState withKeys(long count) {
+        return new StoreState(appliedIndex, appliedTerm, revision, compactedRevision, wallMillis, count);
+    }
+
+    /**
+     * The first revision whose changes are known.
+     *
+     * @param recalled as {@link Meta#recalled}
+     */
+    public long firstChange(long recalled) {
+        return recalled == compactedRevision ? compactedRevision : compactedRevision + 1;
+    }
+
     /** @throws IllegalArgumentException when no revision could follow */
     public StoreState rebased(long bump) {
         if (bump >= Long.MAX_VALUE - revision) {

@@ -4,6 +4,7 @@ import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.MigrationStep;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -87,6 +88,9 @@ final class SpaceGate {
     private static boolean addsData(Command command) {
         return command instanceof Command.Put
                 || command instanceof Command.GrantLease
+                || (command instanceof Command.Migrate migrate
+                        && (migrate.step() instanceof MigrationStep.Copy
+                                || migrate.step() instanceof MigrationStep.Follow))
                 || (command instanceof Command.Transaction transaction
                         && transaction.operations().anyMatch(SpaceGate::addsData));
     }

@@ -1,0 +1,291 @@
+package io.trivet.statemachine;
+
+import io.trivet.statemachine.TransactionRun.KeyDraft;
+import io.trivet.statemachine.accounts.Accounts;
+import io.trivet.statemachine.command.AccountChange;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.CopiedRecord;
+import io.trivet.statemachine.command.MigrationStep;
+import io.trivet.statemachine.command.MigrationStep.CopiedLease;
+import io.trivet.statemachine.command.MigrationStep.Position;
+import io.trivet.statemachine.expiry.ExpiryRows;
+import io.trivet.statemachine.expiry.Lease;
+import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.outcome.Outcome.Reason;
+import io.trivet.statemachine.storage.Change;
+import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.LongValues;
+import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.Migration;
+import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.Version;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Does one {@link MigrationStep}. Everything before it must be in the database. The apply thread uses it, once. */
+final class Migrating {
+    private static final String CONTENT_TYPE = "application/octet-stream";
+    private static final byte[] FIRST_KEY = {};
+
+    /** Above the ordinal of any change. */
+    private static final int FIRST_COPIED_ORDINAL = 1 << 20;
+
+    /** How many records, or leases, one step of an abort deletes. */
+    private static final int ABORTED_AT_ONCE = 5_000;
+
+    private final Database database;
+    private final ApplyBatch pending;
+    private final Batch batch;
+    private final Leases leases;
+    private final @Nullable Migration before;
+    private long longValues;
+    private boolean replacesRecords;
+
+    Migrating(Database database, ApplyBatch pending, @Nullable Migration before) {
+        this.database = database;
+        this.pending = pending;
+        this.batch = pending.batch();
+        this.leases = pending.leases();
+        this.before = before;
+        this.longValues = before == null ? 0 : before.longValues();
+    }
+
+    /** Whether records may have changed without a history. */
+    boolean replacesRecords() {
+        return replacesRecords;
+    }
+
+    /** @param index of its log entry */
+    Outcome apply(Command.Migrate command, long index) {
+        Reason refusal = apply(command.source(), command.step(), index);
+        long revision = pending.state().revision();
+        return refusal == null ? new Outcome.Migrated(revision) : new Outcome.NotPossible(revision, refusal, 0);
+    }
+
+    /** This and the following methods return why a step cannot be done, or null. */
+    private @Nullable Reason apply(long source, MigrationStep step, long index) {
+        if (step instanceof MigrationStep.Abort) {
+            return before == null ? Reason.MIGRATION_ELSEWHERE : abort();
+        } else if (source == Migration.ABORTED || (before != null && before.source() != source)) {
+            return Reason.MIGRATION_ELSEWHERE;
+        } else if (step instanceof MigrationStep.Begin begin) {
+            return begin(source, begin.revision());
+        } else if (before == null) {
+            return Reason.MIGRATION_ELSEWHERE;
+        } else if (step instanceof MigrationStep.SetLeases set) {
+            set.leases().forEach(this::setLease);
+            return null;
+        } else if (step instanceof MigrationStep.Copy copy) {
+            return copy(source, new Position(pending.state().revision(), before.nextKey()), copy);
+        } else if (before.nextKey() != null) {
+            return Reason.MIGRATION_ELSEWHERE;
+        } else if (step instanceof MigrationStep.Follow follow) {
+            return follow(follow.changes());
+        } else if (step instanceof MigrationStep.Recall recall) {
+            return recall(recall);
+        } else if (step instanceof MigrationStep.Finish finish) {
+            return finish(finish, index);
+        }
+        throw new AssertionError(step);
+    }
+
+    private @Nullable Reason begin(long source, long revision) {
+        if (revision < pending.state().revision()
+                || (before == null && pending.state().keys() > 0)) {
+            return Reason.MIGRATION_ELSEWHERE;
+        }
+        Meta.forgetHistory(database, batch, pending.state());
+        moveTo(source, new Position(revision, FIRST_KEY));
+        return null;
+    }
+
+    private void moveTo(long source, Position position) {
+        pending.skipTo(position.revision());
+        Migration.put(batch, new Migration(source, position.nextKey(), longValues));
+        replacesRecords = true;
+    }
+
+    private @Nullable Reason copy(long source, Position here, MigrationStep.Copy copy) {
+        long revision = copy.to().revision();
+        if (here.nextKey() == null || !here.isSameAs(copy.from()) || revision < here.revision()) {
+            return Reason.MIGRATION_ELSEWHERE;
+        }
+        Map<ByteBuffer, KeyDraft> drafts = new LinkedHashMap<>();
+        for (CopiedRecord record : copy.records()) {
+            if (record.modRevision() > revision) {
+                return Reason.MIGRATION_DIFFERS;
+            }
+            drafts.put(ByteBuffer.wrap(record.key()), draft(record, copiedOrdinal(record), 0));
+        }
+        if (!makeLeases(copy.records(), drafts.values())) {
+            return Reason.LEASE_FULL;
+        }
+        drafts.values().forEach(draft -> pending.load(draft.key, draft.row));
+        moveTo(source, copy.to());
+        return null;
+    }
+
+    private int copiedOrdinal(CopiedRecord record) {
+        return record.value().length < LongValues.MIN_BYTES
+                ? 0
+                : FIRST_COPIED_ORDINAL + (int) (longValues++ % (Integer.MAX_VALUE - FIRST_COPIED_ORDINAL));
+    }
+
+    private KeyDraft draft(CopiedRecord record, int ordinal, long modifiedMillis) {
+        KeyDraft draft = new KeyDraft(record.key(), pending.currentRow(record.key()));
+        draft.row = record.isDeletion()
+                ? null
+                : RecordCodec.encode(new KeyRecord(
+                        record.modRevision(),
+                        record.createRevision(),
+                        record.version(),
+                        ordinal,
+                        modifiedMillis,
+                        null,
+                        record.lease(),
+                        null,
+                        CONTENT_TYPE,
+                        record.value()));
+        return draft;
+    }
+
+    /** Makes those that are missing, as leases that are over. Returns whether all have room for their records. */
+    private boolean makeLeases(List<CopiedRecord> records, Collection<KeyDraft> drafts) {
+        for (CopiedRecord record : records) {
+            if (record.lease() != 0 && leases.lease(record.lease()) == null) {
+                leases.copy(batch, record.lease(), 1, 0);
+            }
+        }
+        Leases.LeaseCapacity capacity = leases.new LeaseCapacity();
+        drafts.forEach(draft -> capacity.replace(draft.key, draft.before, draft.row));
+        return capacity.isEnough(pending.level());
+    }
+
+    /** One that has ended stays while it has records. */
+    private void setLease(CopiedLease copied) {
+        Lease known = leases.lease(copied.id());
+        if (copied.ttl() > 0 || (known != null && known.keys() > 0)) {
+            leases.copy(batch, copied.id(), Math.max(1, copied.ttl()), copied.left());
+        } else if (known != null) {
+            leases.remove(batch, known);
+        }
+    }
+
+    /** The revisions before one that cannot be made stay. */
+    private @Nullable Reason follow(List<CopiedRecord> changes) {
+        for (int first = 0, end = 0; first < changes.size(); first = end) {
+            while (end < changes.size()
+                    && changes.get(end).modRevision() == changes.get(first).modRevision()) {
+                end++;
+            }
+            Reason refusal = makeRevision(changes.subList(first, end));
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Reason makeRevision(List<CopiedRecord> changes) {
+        if (changes.get(0).modRevision() != pending.state().revision() + 1) {
+            return Reason.MIGRATION_ELSEWHERE;
+        }
+        Map<ByteBuffer, KeyDraft> drafts = new LinkedHashMap<>();
+        long bytes = pending.bytes();
+        for (CopiedRecord change : changes) {
+            KeyDraft draft = draft(change, 0, pending.now());
+            draft.recreated = change.version() == 1 && draft.before != null;
+            bytes += draft.key.length + RecordCodec.wholeBytes(draft.before);
+            if (drafts.put(ByteBuffer.wrap(draft.key), draft) != null || !follows(change, draft.before)) {
+                return Reason.MIGRATION_DIFFERS;
+            } else if (drafts.size() > TransactionRun.MAX_CHANGES || bytes > TransactionRun.MAX_CHANGED_BYTES) {
+                return Reason.TOO_LARGE;
+            }
+        }
+        if (!makeLeases(changes, drafts.values())) {
+            return Reason.LEASE_FULL;
+        }
+        pending.change(drafts.values());
+        return null;
+    }
+
+    private static boolean follows(CopiedRecord change, byte @Nullable [] row) {
+        if (row == null || change.version() == 1) {
+            return change.version() == 1;
+        }
+        Version old = Version.of(row);
+        return change.isDeletion()
+                || (change.version() == old.number() + 1 && change.createRevision() == old.createRevision());
+    }
+
+    private @Nullable Reason recall(MigrationStep.Recall recall) {
+        long revision = recall.revision();
+        if (revision != pending.state().revision()
+                || revision != pending.state().compactedRevision()) {
+            return Reason.MIGRATION_ELSEWHERE;
+        }
+        for (byte[] key : recall.keys()) {
+            byte[] row = pending.currentRow(key);
+            if (row == null || Version.of(row).modRevision() != revision) {
+                return Reason.MIGRATION_DIFFERS;
+            }
+        }
+        int ordinal = 0;
+        for (byte[] key : recall.keys()) {
+            new Change(Change.Kind.PUT, key, null).write(batch, revision, ordinal++);
+        }
+        Meta.putRecalled(batch, revision);
+        return null;
+    }
+
+    private @Nullable Reason finish(MigrationStep.Finish finish, long index) {
+        if (finish.revision() != pending.state().revision()) {
+            return Reason.MIGRATION_ELSEWHERE;
+        }
+        Accounts own = pending.tokens().all();
+        AccountChanges changes = new AccountChanges(pending);
+        for (AccountChange change : finish.accounts()) {
+            if (!own.hasNameOf(change) && !locksOut(change) && !changes.change(change, index)) {
+                return Reason.TOO_MANY_TOKENS;
+            }
+        }
+        Migration.put(batch, null);
+        return null;
+    }
+
+    /** Whether it would turn authentication on without an administrator. */
+    private boolean locksOut(AccountChange change) {
+        return change instanceof AccountChange.Enable && !pending.tokens().all().hasRoot();
+    }
+
+    private @Nullable Reason abort() {
+        Meta.forgetHistory(database, batch, pending.state());
+        moveTo(Migration.ABORTED, new Position(pending.state().revision(), FIRST_KEY));
+        try (View view = database.view();
+                Cursor rows = view.rows(Family.LATEST)) {
+            if (rows.hasRow()) {
+                for (int left = ABORTED_AT_ONCE; left > 0 && rows.hasRow(); left--) {
+                    pending.load(rows.key(), null);
+                    rows.next();
+                }
+                return null;
+            }
+            List<Lease> left = ExpiryRows.leases(view, 0, ABORTED_AT_ONCE);
+            left.forEach(lease -> leases.remove(batch, lease));
+            if (left.isEmpty()) {
+                Migration.put(batch, null);
+            }
+            return null;
+        }
+    }
+}

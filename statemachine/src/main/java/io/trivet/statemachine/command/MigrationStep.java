@@ -1,0 +1,226 @@
+package io.trivet.statemachine.command;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a migration from etcd; see decision 0032. Each says what it expects of the store, and changes nothing otherwise. So a
+ * step may be sent twice, or by two processes. Arrays are not copied.
+ */
+public sealed interface MigrationStep {
+
+    /** Writes what {@link #read} reads. */
+    void write(ByteWriter out);
+
+    /** About how many bytes of a log entry this takes. */
+    default int expectedBytes() {
+        return 0;
+    }
+
+    /**
+     * How far a migration is.
+     *
+     * @param revision that of etcd which the copied records have
+     * @param nextKey the first key that is not copied yet, empty for the first of all; null once all are
+     */
+    record Position(long revision, byte @Nullable [] nextKey) {
+        public Position {
+            Valid.counters(revision);
+        }
+
+        public boolean isSameAs(Position other) {
+            return revision == other.revision && Arrays.equals(nextKey, other.nextKey);
+        }
+
+        void write(ByteWriter out) {
+            out.counter(revision).bool(nextKey != null);
+            if (nextKey != null) {
+                out.bytes(nextKey);
+            }
+        }
+
+        static Position read(ByteReader in) {
+            return new Position(in.counter(), in.bool() ? in.bytes() : null);
+        }
+    }
+
+    /**
+     * Closes a store without records for clients' writes, and begins a copy. In a migration it begins the copy anew, and keeps the
+     * records. Forgets the history.
+     *
+     * @param revision not below the store's
+     */
+    record Begin(long revision) implements MigrationStep {
+        public Begin {
+            Valid.counters(revision);
+        }
+
+        private static final int KIND = 1;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).counter(revision);
+        }
+    }
+
+    /**
+     * Writes and deletes records without a history, while not all keys are copied.
+     *
+     * @param from where the migration must be
+     * @param to where it is afterwards
+     */
+    record Copy(Position from, Position to, List<CopiedRecord> records) implements MigrationStep {
+        private static final int KIND = 2;
+
+        @Override
+        public void write(ByteWriter out) {
+            from.write(out.unsignedByte(KIND));
+            to.write(out);
+            out.list(records, CopiedRecord::write);
+        }
+
+        @Override
+        public int expectedBytes() {
+            return records.stream().mapToInt(CopiedRecord::bytes).sum();
+        }
+    }
+
+    /**
+     * Makes the next revisions as etcd has made them, once all keys are copied.
+     *
+     * @param changes of whole revisions, in their order
+     */
+    record Follow(List<CopiedRecord> changes) implements MigrationStep {
+        private static final int KIND = 3;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).list(changes, CopiedRecord::write);
+        }
+
+        @Override
+        public int expectedBytes() {
+            return changes.stream().mapToInt(CopiedRecord::bytes).sum();
+        }
+    }
+
+    /**
+     * Lets watches begin at the revision with which a copy has ended, as they can where etcd is compacted to that.
+     *
+     * @param keys all that this revision has changed; each has a record of it
+     */
+    record Recall(long revision, List<byte[]> keys) implements MigrationStep {
+        public Recall {
+            Valid.counters(revision);
+            keys.forEach(Valid::key);
+        }
+
+        private static final int KIND = 4;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).counter(revision).list(keys, (key, to) -> to.key(key));
+        }
+
+        @Override
+        public int expectedBytes() {
+            return keys.stream().mapToInt(key -> Integer.BYTES + key.length).sum();
+        }
+    }
+
+    /** Makes leases, or sets their time. */
+    record SetLeases(List<CopiedLease> leases) implements MigrationStep {
+        private static final int KIND = 5;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND)
+                    .list(
+                            leases,
+                            (lease, to) ->
+                                    to.counter(lease.id()).counter(lease.ttl()).counter(lease.left()));
+        }
+
+        @Override
+        public int expectedBytes() {
+            return CopiedLease.BYTES * leases.size();
+        }
+    }
+
+    /**
+     * A lease as etcd has it.
+     *
+     * @param ttl in seconds; 0 for one that has ended
+     * @param left how many seconds of that
+     */
+    record CopiedLease(long id, long ttl, long left) {
+        /** As in etcd. */
+        public static final long MAX_TTL = 9_000_000_000L;
+
+        private static final int BYTES = 3 * Long.BYTES;
+
+        public CopiedLease {
+            Valid.counters(id - 1, ttl, left, MAX_TTL - ttl, ttl - left);
+        }
+    }
+
+    /**
+     * Opens the store for clients' writes.
+     *
+     * @param revision at which the store must be, with all keys copied
+     * @param accounts roles and users, but for those whose names are taken; then whether authentication is on
+     */
+    record Finish(long revision, List<AccountChange> accounts) implements MigrationStep {
+        public Finish {
+            Valid.counters(revision);
+        }
+
+        private static final int KIND = 6;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).counter(revision).list(accounts, AccountChange::write);
+        }
+
+        @Override
+        public int expectedBytes() {
+            ByteWriter out = new ByteWriter(Write.FIXED_BYTES);
+            write(out);
+            return out.toBytes().length;
+        }
+    }
+
+    /** Deletes some of what was copied, from whichever source. When nothing is left, it opens the store for clients' writes. */
+    record Abort() implements MigrationStep {
+        private static final int KIND = 7;
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND);
+        }
+    }
+
+    static MigrationStep read(ByteReader in) {
+        int kind = in.unsignedByte();
+        return switch (kind) {
+            case Begin.KIND -> new Begin(in.counter());
+            case Copy.KIND ->
+                new Copy(Position.read(in), Position.read(in), in.list(CopiedRecord.LEAST_BYTES, CopiedRecord::read));
+            case Follow.KIND -> new Follow(in.list(CopiedRecord.LEAST_BYTES, CopiedRecord::read));
+            case Recall.KIND -> new Recall(in.counter(), in.list(Integer.BYTES, ByteReader::key));
+            case SetLeases.KIND -> new SetLeases(in.list(CopiedLease.BYTES, MigrationStep::lease));
+            case Finish.KIND -> new Finish(in.counter(), in.list(2, AccountChange::read));
+            case Abort.KIND -> new Abort();
+            default -> throw in.malformed("a step of a migration of kind " + kind);
+        };
+    }
+
+    private static CopiedLease lease(ByteReader in) {
+        long id = in.counter();
+        long ttl = in.counter();
+        long left = in.counter();
+        in.check(id > 0 && ttl <= CopiedLease.MAX_TTL && left <= ttl, "a lease with the id ", id);
+        return new CopiedLease(id, ttl, left);
+    }
+}

@@ -1,0 +1,61 @@
+package io.trivet.statemachine.storage;
+
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.storage.Database.Family;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A migration from etcd that is not finished: a row of {@code meta}. While it is there, clients do not write and no lease expires.
+ *
+ * @param source the id of etcd's cluster; {@link #ABORTED} once the records are being deleted
+ * @param nextKey the first key that is not copied yet, empty for the first of all; null once all are
+ * @param longValues how many were copied. etcd does not tell a record's place in its revision, so this number tells them apart
+ */
+public record Migration(long source, byte @Nullable [] nextKey, long longValues) {
+    public static final long ABORTED = 0;
+
+    private static final byte[] ROW = "migration".getBytes(StandardCharsets.US_ASCII);
+    private static final int VERSION = 1;
+
+    /** Null when there is none. */
+    public static @Nullable Migration of(RowSource rows) {
+        byte[] row = rows.get(Family.META, ROW);
+        if (row == null) {
+            return null;
+        }
+        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "migration");
+        in.version(VERSION);
+        Migration migration = new Migration(in.number(), in.bool() ? in.bytes() : null, in.counter());
+        in.end();
+        return migration;
+    }
+
+    /** Whether records may change without a new revision. */
+    public static boolean isCopying(RowSource rows) {
+        Migration migration = of(rows);
+        return migration != null && migration.nextKey != null;
+    }
+
+    /** @param migration null for none */
+    public static void put(Batch batch, @Nullable Migration migration) {
+        if (migration == null) {
+            batch.delete(Family.META, ROW);
+            return;
+        }
+        byte[] nextKey = migration.nextKey;
+        ByteWriter out = new ByteWriter(32)
+                .unsignedByte(VERSION)
+                .number(migration.source)
+                .bool(nextKey != null);
+        batch.put(
+                Family.META,
+                ROW,
+                (nextKey == null ? out : out.bytes(nextKey))
+                        .counter(migration.longValues)
+                        .toBytes());
+    }
+}
