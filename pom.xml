@@ -46,6 +46,7 @@
     <jackson.version>2.22.4</jackson.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <bcrypt.version>0.10.2</bcrypt.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
@@ -188,6 +189,11 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bcrypt</artifactId>
+        <version>${bcrypt.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

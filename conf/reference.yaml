@@ -24,6 +24,8 @@ members:
 http:
   # What to listen on for clients, 0.0.0.0 for all; without it, the http address of this node in members.
   listen: 127.0.0.1:8080  # an address host:port, with a port from 1 to 65534
+  # Where to serve /livez, /readyz, /health and /metrics too, without TLS and without a token.
+  probe_listen: none  # an address host:port, with a port from 1 to 65534, or none
   # Threads that read and write sockets, and the store while its disk is quick; auto is half the cores, 1 to 8.
   io_threads: auto  # an integer from 1 to 64 or auto
   # Threads that read the store from a slow disk, or answer about the cluster; auto is twice the cores, at least 4.

@@ -176,6 +176,7 @@ public final class Node implements AutoCloseable {
                 opened(IoThreads.start("trivet-clients", config.http().ioThreads()));
         HttpServer http = startHttp(clients, httpTls, audit, metrics, scrapes);
         opened(http::stop);
+        listenForProbes(http, clients);
         RepairMetrics.register(metrics, folder);
         Position position = repair(folder, new SelfRepair(scheduler, config, folder, http::starting, clients, raftTls));
         Store store = opened(openStore(folder.store()));
@@ -342,6 +343,18 @@ public final class Node implements AutoCloseable {
             return HttpServer.start(scheduler, config, threads, tls, audit, metrics, scrapes);
         } catch (RuntimeException e) {
             throw cannotListen("http", config.http().listen(), e);
+        }
+    }
+
+    private void listenForProbes(HttpServer http, IoThreads threads) throws StartupException {
+        NodeConfig.Address address = config.http().probeListen();
+        try {
+            if (address != null) {
+                opened(http.listenForProbes(threads, address));
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new StartupException(
+                    ExitCode.ADDRESS, "cannot listen on http.probe_listen, " + address + ": " + e.getMessage(), e);
         }
     }
 

@@ -138,6 +138,7 @@ public final class ConfigLoader {
     private static Http http(Values values, Member self) {
         return new Http(
                 listen(values, Settings.HTTP_LISTEN, self.http()),
+                values.require(Settings.PROBE_LISTEN).orElse(null),
                 values.require(Settings.IO_THREADS),
                 values.require(Settings.WORKER_THREADS),
                 values.require(Settings.REQUEST_HEADER_TIMEOUT),

@@ -35,6 +35,7 @@ public record NodeConfig(
     public NodeConfig withMaxConnections(int connections) {
         Http changed = new Http(
                 http.listen(),
+                http.probeListen(),
                 http.ioThreads(),
                 http.workerThreads(),
                 http.requestHeaderTimeout(),
@@ -107,6 +108,7 @@ public record NodeConfig(
     /** The HTTP listener, its threads, its timeouts, and the other sites whose pages may call it. */
     public record Http(
             Address listen,
+            @Nullable Address probeListen,
             int ioThreads,
             int workerThreads,
             Duration requestHeaderTimeout,

@@ -8,6 +8,7 @@ import static io.trivet.server.config.ValueType.integer;
 import static io.trivet.server.config.ValueType.listenAddress;
 import static io.trivet.server.config.ValueType.name;
 import static io.trivet.server.config.ValueType.orAuto;
+import static io.trivet.server.config.ValueType.orNone;
 import static io.trivet.server.config.ValueType.origins;
 import static io.trivet.server.config.ValueType.path;
 import static io.trivet.server.config.ValueType.secret;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,11 @@ public final class Settings {
             listenAddress(),
             "127.0.0.1:8080",
             "What to listen on for clients, 0.0.0.0 for all; without it, the http address of this node in members.");
+    static final Setting<Optional<Address>> PROBE_LISTEN = setting(
+            "http.probe_listen",
+            orNone(listenAddress()),
+            "none",
+            "Where to serve /livez, /readyz, /health and /metrics too, without TLS and without a token.");
     static final Setting<Integer> IO_THREADS = setting(
             "http.io_threads",
             orAuto(integer(1, 64), () -> Math.max(1, Math.min(8, CORES / 2))),

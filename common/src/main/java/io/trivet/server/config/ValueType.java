@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -140,6 +141,18 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     /** An address that one can listen on. */
     static ValueType<Address> listenAddress() {
         return new ValueType<>("an address host:port, " + PORTS, Addresses::parse, Addresses::advice);
+    }
+
+    static <T> ValueType<Optional<T>> orNone(ValueType<T> type) {
+        return new ValueType<>(
+                type.expected + ", or none",
+                text -> {
+                    T value = type.parse(text);
+                    return text.strip().equalsIgnoreCase("none")
+                            ? Optional.empty()
+                            : value == null ? null : Optional.of(value);
+                },
+                type.advice);
     }
 
     /** Web sites as browsers name them in {@code Origin} (RFC 6454), without a path. */

@@ -65,6 +65,7 @@ final class Samples {
         good.put("members[].raft", "a-1.example.org:7001");
         good.put("members[].http", "10.1.2.3:8181");
         good.put("http.listen", "0.0.0.0:8181");
+        good.put("http.probe_listen", "127.0.0.1:2381");
         good.put("http.io_threads", "3");
         good.put("http.worker_threads", "33");
         good.put("http.request_header_timeout", "11s");

@@ -93,6 +93,7 @@ class SettingsTest {
                 List.of(new Member("a-1", new Address("a-1.example.org", 7001), new Address("10.1.2.3", 8181))),
                 new Http(
                         new Address("0.0.0.0", 8181),
+                        new Address("127.0.0.1", 2381),
                         3,
                         33,
                         Duration.ofSeconds(11),

@@ -10,9 +10,11 @@ import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Permissions;
 import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.command.AccountChange;
 import java.net.InetAddress;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -166,7 +168,8 @@ public final class Authenticator implements AutoCloseable {
             return CompletableFuture.failedFuture(starting());
         }
         Accounts known = service.known();
-        if (known.tokens().containsKey(id) && !latest) {
+        Token token = known.tokens().get(id);
+        if (token != null && !awaitsFirstUse(token) && !latest) {
             return decided(service, known, id, hash, address);
         }
         return service.latest(TIMEOUT, thread).thenCompose(all -> decided(service, all, id, hash, address));
@@ -221,7 +224,7 @@ public final class Authenticator implements AutoCloseable {
                 .secret(name, known, password, address)
                 .thenComposeAsync(
                         secret -> secret != null
-                                ? CompletableFuture.completedFuture(secret)
+                                ? loggedIn(Objects.requireNonNull(known), secret, thread)
                                 : service.latest(TIMEOUT, thread)
                                         .thenCompose(
                                                 all -> loginLate(known, user(all, name), password, address, thread)),
@@ -240,9 +243,27 @@ public final class Authenticator implements AutoCloseable {
         }
         return passwords
                 .secret(now.name(), now, password, address)
-                .thenComposeAsync(
-                        secret -> secret == null ? refused(address) : CompletableFuture.completedFuture(secret),
-                        thread);
+                .thenComposeAsync(secret -> secret == null ? refused(address) : loggedIn(now, secret, thread), thread);
+    }
+
+    /** The first login of a user from etcd stores the hash of its secret. Logins at the same time have the same secret. */
+    private CompletableFuture<String> loggedIn(Token user, String secret, Executor thread) {
+        if (!awaitsFirstUse(user)) {
+            return CompletableFuture.completedFuture(secret);
+        }
+        TokenService service = Objects.requireNonNull(tokens);
+        return service.latest(TIMEOUT, thread).thenCompose(all -> {
+            Token now = all.tokens().get(user.id());
+            if (now == null || !Arrays.equals(now.hash(), user.hash())) {
+                return CompletableFuture.completedFuture(secret);
+            }
+            AccountChange change = Passwords.withSecret(now, Objects.requireNonNull(now.login()), secret);
+            return service.tryChange(all, change, TIMEOUT, thread).thenCompose(tried -> loggedIn(user, secret, thread));
+        });
+    }
+
+    private static boolean awaitsFirstUse(Token token) {
+        return token.login() != null && token.login().awaitsFirstUse();
     }
 
     private static FailureException starting() {

@@ -4,7 +4,7 @@ import io.trivet.statemachine.command.KeyRange;
 import java.nio.charset.StandardCharsets;
 
 /** Names what a token lacks, for people. Stateless. */
-final class KeyText {
+public final class KeyText {
     private static final int MAX_LENGTH = 200;
 
     private KeyText() {}
@@ -22,7 +22,7 @@ final class KeyText {
         return "the keys from " + quoted(start) + " to " + quoted(end);
     }
 
-    private static String quoted(byte[] key) {
+    public static String quoted(byte[] key) {
         return quoted(new String(key, StandardCharsets.UTF_8));
     }
 

@@ -16,6 +16,7 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the secrets of users from their passwords. A password can be guessed, so this takes some 200 ms of a thread (PBKDF2). The
  * secret is then as good as that of any other token, and only its hash is stored. Clients take turns at these threads, and a
- * password that a client sends again and again is checked once. Thread-safe; no method blocks.
+ * password that a client sends again and again is checked once.
+ *
+ * <p>The salt is the password's {@link Bcrypt} hash, so users move from etcd and back with their passwords. No secret follows from that hash
+ * alone: a user from etcd gets its secret at its first login. Thread-safe; no method blocks.
  */
 public final class Passwords implements AutoCloseable {
     private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
@@ -50,10 +54,14 @@ public final class Passwords implements AutoCloseable {
     private static final String UNKNOWN_NAMES = "unknown";
 
     /** Makes a secret. */
-    private record Task(Supplier<String> work, CompletableFuture<String> secret) {}
+    private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
+        void run() {
+            result.completeAsync(work, Runnable::run);
+        }
+    }
 
     private final ExecutorService threads;
-    private final FairQueue<Task> waiting = new FairQueue<>(MAX_QUEUED);
+    private final FairQueue<Task<?>> waiting = new FairQueue<>(MAX_QUEUED);
 
     /** Makes the keys of {@link #remembered} worthless outside of this process. */
     private final byte[] pepper = Secrets.random(Secrets.RANDOM_BYTES);
@@ -87,9 +95,16 @@ public final class Passwords implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     new PutUser(id, name, Secrets.hash(Secrets.create(id)), login)); // which is not kept
         }
-        Login login = new Login(Secrets.random(SALT_BYTES), ROUNDS, List.of());
-        return inTurn(address, NEW_PASSWORDS, () -> secret(id, login, password))
-                .thenApply(secret -> new PutUser(id, name, Secrets.hash(secret), login));
+        return inTurn(address, NEW_PASSWORDS, () -> {
+            Login login = new Login(Bcrypt.hash(password), ROUNDS, List.of());
+            return new PutUser(id, name, Secrets.hash(secret(id, login, password)), login);
+        });
+    }
+
+    /** A user from etcd with the secret of its first login. */
+    static PutUser withSecret(Token user, Login login, String secret) {
+        return new PutUser(
+                user.id(), user.name(), Secrets.hash(secret), new Login(login.salt(), ROUNDS, login.roles()));
     }
 
     /**
@@ -124,6 +139,12 @@ public final class Passwords implements AutoCloseable {
         if (user == null || login == null || !login.hasPassword()) {
             return inTurn(address, UNKNOWN_NAMES, () -> secret("", NOBODY, password))
                     .<@Nullable String>thenApply(secret -> null);
+        } else if (login.awaitsFirstUse()) {
+            return inTurn(address, user.id(), () -> {
+                        String secret = secret(user.id(), new Login(login.salt(), ROUNDS, List.of()), password);
+                        return Optional.of(secret).filter(right -> Bcrypt.matches(login.salt(), password));
+                    })
+                    .<@Nullable String>thenApply(secret -> secret.orElse(null));
         }
         return inTurn(address, user.id(), () -> secret(user.id(), login, password))
                 .<@Nullable String>thenApply(
@@ -142,22 +163,21 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<String> inTurn(InetAddress address, String user, Supplier<String> work) {
-        Task task = new Task(work, new CompletableFuture<>());
-        Task dropped = waiting.add(Networks.of(address), user, task);
+    private <T> CompletableFuture<T> inTurn(InetAddress address, String user, Supplier<T> work) {
+        Task<T> task = new Task<>(work, new CompletableFuture<>());
+        Task<?> dropped = waiting.add(Networks.of(address), user, task);
         if (dropped == null) {
             Threads.execute(threads, this::runNext);
         } else {
-            dropped.secret()
+            dropped.result()
                     .completeExceptionally(FailureException.unavailable(
                             Cause.OVERLOADED, "too many passwords are being checked on this node"));
         }
-        return task.secret();
+        return task.result();
     }
 
     private void runNext() {
-        Task next = waiting.remove();
-        next.secret().completeAsync(next.work(), Runnable::run);
+        waiting.remove().run();
     }
 
     @Override

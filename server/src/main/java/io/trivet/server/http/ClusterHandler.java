@@ -37,20 +37,6 @@ final class ClusterHandler {
         this.monitor = monitor;
     }
 
-    /** A node that can answer is alive: when its store or log fails, it ends itself. */
-    CompletableFuture<Response> live(Request request) {
-        return line(200, "alive");
-    }
-
-    CompletableFuture<Response> ready(Request request) {
-        ClusterService.Health health = cluster.readiness();
-        return line(health.ok() ? 200 : 503, health.reason());
-    }
-
-    static CompletableFuture<Response> line(int status, String line) {
-        return CompletableFuture.completedFuture(Response.text(status, line));
-    }
-
     CompletableFuture<Response> status(Request request) {
         return cluster.status().thenApply(status -> Response.json(200, Map.of(), body(status)));
     }

@@ -116,6 +116,10 @@ final class Dispatcher implements HttpHandler {
         waitsFor = now;
     }
 
+    String waitsFor() {
+        return waitsFor;
+    }
+
     /** Starts to serve these routes. Until then nearly every request is answered with 503. */
     void serve(List<Route> all) {
         routes = new RouteIndex(all);

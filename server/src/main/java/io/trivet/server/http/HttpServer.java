@@ -62,6 +62,7 @@ public final class HttpServer {
 
     private final NodeConfig config;
     private final MetricsHandler metrics;
+    private final ProbeServer probes;
 
     private HttpServer(
             Scheduler scheduler,
@@ -84,6 +85,7 @@ public final class HttpServer {
         this.authenticator = authenticator;
         this.load = load;
         this.metrics = metrics;
+        this.probes = new ProbeServer(config, metrics, Probes.whileStarting(dispatcher::waitsFor));
     }
 
     /**
@@ -141,7 +143,7 @@ public final class HttpServer {
         }
     }
 
-    private static OptionMap socketOptions(int maxConnections) {
+    static OptionMap socketOptions(int maxConnections) {
         return OptionMap.builder()
                 .set(Options.TCP_NODELAY, true)
                 .set(Options.REUSE_ADDRESSES, true)
@@ -171,6 +173,11 @@ public final class HttpServer {
                 .getMap();
     }
 
+    /** Serves probes and metrics at another address too, until the result is closed. */
+    public AutoCloseable listenForProbes(IoThreads threads, NodeConfig.Address address) throws IOException {
+        return probes.listen(threads, address);
+    }
+
     /** Sets what the node is waiting for before it can serve; the answers until then say so. */
     public void starting(String reason) {
         dispatcher.starting(reason);
@@ -186,6 +193,7 @@ public final class HttpServer {
         List<Route> routes = new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, config));
         routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), bodies, config));
         serve(routes);
+        probes.use(Probes.of(services.cluster()));
     }
 
     void serve(List<Route> routes) {

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The whole API on one screen. */
 final class Routes {
@@ -85,9 +86,7 @@ final class Routes {
     private static final String MEMBER = MEMBERS + "/{key}";
     private static final String TAKEOVER = "/v1/cluster/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
-    private static final String LIVE = "/livez";
-    private static final String READY = "/readyz";
-    private static final String METRICS = "/metrics";
+    static final String METRICS = "/metrics";
 
     /** This API for programs; a file that is written by hand. */
     static final String DESCRIPTION = "/openapi.json";
@@ -126,7 +125,7 @@ final class Routes {
         LogLevelHandler logLevel = new LogLevelHandler(services.scheduler(), config.nodeId());
         CompletableFuture<Response> description =
                 CompletableFuture.completedFuture(Response.ofResource(DESCRIPTION, Json.MEDIA_TYPE));
-        return List.of(
+        List<Route> calls = List.of(
                 read(GET, Rule.IN_HANDLER, json::get).query(HOW_TO_READ_A_KEY),
                 write("POST", SET, Rule.IN_HANDLER, json::set)
                         .methods("POST", "PUT")
@@ -182,21 +181,22 @@ final class Routes {
                 read("/v1/load", Rule.OPERATE, load::get),
                 read(LOG_LEVEL, Rule.OPERATE, logLevel::get),
                 action("PUT", LOG_LEVEL, Rule.OPERATE, logLevel::put).query(),
-                read("/v1/snapshot", Rule.OPERATE, snapshot::get).methods("GET").query("timeout"),
-                read(LIVE, Rule.OPEN, node::live),
-                read(READY, Rule.OPEN, node::ready),
+                read("/v1/snapshot", Rule.OPERATE_ALONE, snapshot::get)
+                        .methods("GET")
+                        .query("consistency", "timeout"),
                 read(METRICS, forMetrics, metrics::scrape),
                 read(DESCRIPTION, Rule.OPEN, request -> description),
                 PAGE,
                 PAGE_FILE);
+        return Stream.concat(calls.stream(), Probes.of(services.cluster()).routes().stream())
+                .toList();
     }
 
     /** etcd's API, which has a description of its own. */
     static List<Route> ofEtcd(
             Services services, Authenticator authenticator, CallMetrics metrics, BodyLimits bodies, NodeConfig config) {
-        VersionCalls version = new VersionCalls(services.cluster());
-        List<Route> routes = new ArrayList<>(
-                List.of(read("/version", Rule.OPEN, version::version), read("/health", Rule.OPEN, version::health)));
+        List<Route> routes = new ArrayList<>(Probes.of(services.cluster()).routesOfEtcd());
+        routes.add(read("/version", Rule.OPEN, VersionCalls::version));
         EtcdApi.methods(services, authenticator, metrics, bodies, config).forEach(method -> routes.add(route(method)));
         return routes;
     }
@@ -217,12 +217,17 @@ final class Routes {
      * the web page.
      */
     static List<Route> whileStarting(Supplier<String> waitsFor, MetricsHandler metrics, NodeConfig config) {
-        return List.of(
-                read(LIVE, Rule.OPEN, request -> ClusterHandler.line(200, "alive")),
-                read(READY, Rule.OPEN, request -> ClusterHandler.line(503, "not ready: this node " + waitsFor.get())),
-                read(METRICS, forMetrics(config), metrics::scrape),
-                PAGE,
-                PAGE_FILE);
+        List<Route> routes = new ArrayList<>(forProbes(Probes.whileStarting(waitsFor), forMetrics(config), metrics));
+        routes.addAll(List.of(PAGE, PAGE_FILE));
+        return routes;
+    }
+
+    /** The probes and the metrics. */
+    static List<Route> forProbes(Probes probes, Rule forMetrics, MetricsHandler metrics) {
+        List<Route> routes = new ArrayList<>(probes.routes());
+        routes.addAll(probes.routesOfEtcd());
+        routes.add(read(METRICS, forMetrics, metrics::scrape));
+        return routes;
     }
 
     private static Rule forMetrics(NodeConfig config) {
@@ -231,7 +236,11 @@ final class Routes {
 
     /** Whether a path is for those who watch over the node, and must be answered also when others ask too much. */
     static boolean isForMonitoring(String path) {
-        return path.equals(LIVE) || path.equals(READY) || path.equals(METRICS) || path.startsWith(PageHandler.PATH);
+        return path.startsWith(Probes.LIVE)
+                || path.startsWith(Probes.READY)
+                || path.equals(Probes.HEALTH)
+                || path.equals(METRICS)
+                || path.startsWith(PageHandler.PATH);
     }
 
     /**

@@ -9,8 +9,10 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.Backup;
 import io.trivet.server.service.BackupService;
+import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,18 +28,25 @@ final class SnapshotHandler {
     }
 
     CompletableFuture<Response> get(Request request) {
-        return backups.begin(request.timeout()).thenApply(backup -> response(backup, request.authorization()));
+        Consistency consistency = request.readOptions().consistency();
+        Authorization authorization = request.authorization();
+        return backups.begin(consistency, request.timeout())
+                .thenApply(backup -> response(BackupAnswer.allowed(backup, authorization), consistency, authorization));
     }
 
-    private Response response(Backup backup, Authorization authorization) {
+    private Response response(Backup backup, Consistency consistency, Authorization authorization) {
         CheckpointManifest manifest = backup.manifest();
         String name = manifest.clusterId() + "-" + manifest.revision() + ".trivet";
-        Map<String, String> headers = Map.of(
+        Map<String, String> headers = new LinkedHashMap<>(Map.of(
                 "Kv-Revision",
                 String.valueOf(manifest.revision()),
                 "Content-Disposition",
-                "attachment; filename=\"" + name + "\"");
-        Body body = new Body.Pushed(exchange -> BackupAnswer.send(exchange, backup, authorization, limits));
+                "attachment; filename=\"" + name + "\""));
+        KvHandler.putConsistency(headers, consistency, backup.staleness());
+        Body body = new Body.Pushed(exchange -> {
+            exchange.setResponseContentLength(backup.length());
+            BackupAnswer.send(exchange, backup, backup::writeTo, authorization, limits);
+        });
         return new Response(200, headers, "application/octet-stream", body);
     }
 }

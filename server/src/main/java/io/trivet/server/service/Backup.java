@@ -2,19 +2,23 @@ package io.trivet.server.service;
 
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.checkpoint.RecordsByRevision;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A backup that is ready to be written, once. No other can be made until it is closed. */
 public final class Backup implements AutoCloseable {
     private final CheckpointManifest manifest;
     private final Path checkpoint;
     private final Executor thread;
+    private final @Nullable Duration staleness;
     private final Runnable taken;
     private final Consumer<DamagedException> damaged;
     private final Runnable ended;
@@ -27,12 +31,14 @@ public final class Backup implements AutoCloseable {
             CheckpointManifest manifest,
             Path checkpoint,
             Executor thread,
+            @Nullable Duration staleness,
             Runnable taken,
             Consumer<DamagedException> damaged,
             Runnable ended) {
         this.manifest = manifest;
         this.checkpoint = checkpoint;
         this.thread = thread;
+        this.staleness = staleness;
         this.taken = taken;
         this.damaged = damaged;
         this.ended = ended;
@@ -41,6 +47,11 @@ public final class Backup implements AutoCloseable {
     /** The description of its content. */
     public CheckpointManifest manifest() {
         return manifest;
+    }
+
+    /** How much older than the checkpoint its data is at most; null when that is not known. */
+    public @Nullable Duration staleness() {
+        return staleness;
     }
 
     /** The size in bytes of the backup file. */
@@ -65,6 +76,19 @@ public final class Backup implements AutoCloseable {
         } catch (DamagedException e) {
             damaged.accept(e);
             throw e;
+        }
+        taken.run();
+    }
+
+    /** Writes a backup in another format. */
+    public interface Conversion {
+        void write(RecordsByRevision records) throws IOException;
+    }
+
+    /** As {@link #writeTo}, for another format. */
+    public void convert(Conversion conversion) throws IOException {
+        try (RecordsByRevision records = RecordsByRevision.open(checkpoint, checkpoint.resolveSibling("sorted"))) {
+            conversion.write(records);
         }
         taken.run();
     }

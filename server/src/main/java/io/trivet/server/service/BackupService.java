@@ -7,6 +7,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
+import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
@@ -81,19 +82,24 @@ public final class BackupService implements AutoCloseable {
     }
 
     /**
-     * Starts a backup that holds every write acknowledged before this call.
+     * Starts a backup.
      *
+     * @param consistency whether it holds every write acknowledged before this call, or what this node has. A stale one does not count
+     *     for the metrics, so the alert still says when there is no good one
      * @param timeout for the read barrier only, not for the checkpoint and its digests
      * @return the backup, ready to be written, which the caller must close; or fails with {@link FailureException}
      */
-    public CompletableFuture<Backup> begin(Duration timeout) {
+    public CompletableFuture<Backup> begin(Consistency consistency, Duration timeout) {
         if (!inProgress.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
                     new FailureException(new Failure.Busy("backup_running", "a backup of this node is under way")));
         }
         long begun = scheduler.nanoTime();
-        return log.readBarrier(Deadline.after(timeout, scheduler), Runnable::run)
-                .thenApplyAsync(fresh -> checkpoint(begun), thread)
+        boolean isStale = consistency == Consistency.STALE;
+        CompletableFuture<?> barrier = isStale
+                ? CompletableFuture.completedFuture(null)
+                : log.readBarrier(Deadline.after(timeout, scheduler), Runnable::run);
+        return barrier.thenApplyAsync(fresh -> checkpoint(begun, isStale), thread)
                 .handle((backup, failure) -> {
                     if (failure == null) {
                         return backup;
@@ -107,10 +113,11 @@ public final class BackupService implements AutoCloseable {
         return failure instanceof RejectedExecutionException ? FailureException.stopping() : failure;
     }
 
-    private Backup checkpoint(long begun) {
+    private Backup checkpoint(long begun, boolean isStale) {
         try {
             makeFolder();
             Path checkpoint = folder.resolve("checkpoint");
+            Duration staleness = log.staleness();
             long applied = store.appliedIndex();
             store.checkpoint(checkpoint);
             CheckpointManifest manifest = CheckpointManifest.write(checkpoint, version, Instant.now(), digests);
@@ -119,7 +126,12 @@ public final class BackupService implements AutoCloseable {
                     manifest,
                     checkpoint,
                     thread,
-                    () -> metrics.taken(manifest.created(), Duration.ofNanos(scheduler.nanoTime() - begun)),
+                    staleness,
+                    () -> {
+                        if (!isStale) {
+                            metrics.taken(manifest.created(), Duration.ofNanos(scheduler.nanoTime() - begun));
+                        }
+                    },
                     damaged,
                     this::ended);
         } catch (StoreException e) {

@@ -175,6 +175,18 @@ public final class ClusterService {
         stopping = true;
     }
 
+    /** Whether this node serves stale reads, for which it needs no other. */
+    public Health localReadiness() {
+        return stopping ? new Health(false, "not ready: shutting down") : new Health(true, "ready");
+    }
+
+    /** Whether this node's data is not known to be damaged, or to differ from that of the others. */
+    public Health soundness() {
+        return own().isSuspect()
+                ? new Health(false, "not ready: its data is damaged or differs")
+                : new Health(true, "ready");
+    }
+
     /**
      * Whether this node serves linearizable reads right now: its last confirmed read-index round is no older than the
      * probe's period allows.

@@ -54,6 +54,7 @@ public final class ListService implements AutoCloseable {
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
         this.parts = scheduler.pool("trivet-parts", partThreads);
         this.locks = scheduler.pool("trivet-lock-lists", 1);
+        store.listen(pageCounts);
     }
 
     /** Reads a page. */

@@ -1,9 +1,12 @@
 package io.trivet.server.service;
 
+import io.trivet.statemachine.ChangeListener;
+import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * how many records are left. To count them takes as long as to read them, so without this each page would cost as much as the rest of the
  * list. Thread-safe.
  */
-final class PageCounts {
+final class PageCounts implements ChangeListener {
     private static final int MAX_PAGES = 1_000;
 
     private record Rest(
@@ -60,5 +63,19 @@ final class PageCounts {
 
     synchronized void put(KeyRange range, long revision, long count) {
         counts.put(Rest.of(range, revision), new Counted(range, count));
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes) {}
+
+    @Override
+    public boolean isAwaiting() {
+        return false;
+    }
+
+    /** The copy of a migration changes records without a new revision. */
+    @Override
+    public synchronized void replaced() {
+        counts.clear();
     }
 }

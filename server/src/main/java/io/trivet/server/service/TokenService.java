@@ -3,7 +3,11 @@ package io.trivet.server.service;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.command.AccountChange;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -28,6 +32,12 @@ public final class TokenService {
     public CompletableFuture<Accounts> latest(Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
         return keys.whenFresh(options, thread, thread, store::accounts);
+    }
+
+    /** Makes a change in the name of this node, unless the accounts have changed since they were as given. */
+    public CompletableFuture<Outcome> tryChange(Accounts all, AccountChange change, Duration timeout, Executor thread) {
+        return keys.write(
+                new Write(new Command.ChangeAccounts(all.revision(), change), root(), null, null), timeout, thread);
     }
 
     /** What binds the writes of a root token of the configuration; see {@link TokenVersion#ofRoot}. */

@@ -2,6 +2,7 @@ package io.trivet.server.http.answer;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.Backup;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
@@ -33,22 +34,39 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
         this.writer = new AnswerWriter(exchange, limits, AnswerWriter.MIN_RATE, this);
     }
 
+    /** Writes a backup in some format, on its thread. */
+    public interface Format {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Returns a backup, or closes it and throws if the token has ended. The cluster is not asked before, as it may have no quorum. */
+    public static Backup allowed(Backup backup, Authorization authorization) {
+        if (!authorization.isCurrent()) {
+            backup.close();
+            throw FailureException.tokenEnded();
+        }
+        return backup;
+    }
+
     /** Begins to send a backup, and closes that at last. Any thread. */
     public static void send(
-            HttpServerExchange exchange, Backup backup, Authorization authorization, AnswerLimits limits) {
-        exchange.setResponseContentLength(backup.length());
+            HttpServerExchange exchange,
+            Backup backup,
+            Format format,
+            Authorization authorization,
+            AnswerLimits limits) {
         BackupAnswer answer = new BackupAnswer(exchange, authorization, limits);
         try {
-            backup.thread().execute(() -> answer.copy(backup));
+            backup.thread().execute(() -> answer.copy(backup, format));
         } catch (RejectedExecutionException e) { // the node stops
             answer.cutOff();
         }
     }
 
-    private void copy(Backup backup) {
+    private void copy(Backup backup, Format format) {
         try {
             try (backup) {
-                backup.writeTo(this);
+                format.writeTo(this);
             }
             await(writer::end);
         } catch (IOException e) {

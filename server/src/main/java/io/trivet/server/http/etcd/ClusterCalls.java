@@ -103,7 +103,9 @@ final class ClusterCalls {
                 .setLeader(id(own.leader()))
                 .setRaftIndex(own.committedIndex())
                 .setRaftTerm(own.term())
-                .setRaftAppliedIndex(own.appliedIndex());
+                .setRaftAppliedIndex(own.appliedIndex())
+                .setIsLearner(cluster.members().stream()
+                        .anyMatch(member -> member.id().equals(cluster.nodeId()) && !cluster.hasVote(member)));
         if (own.leader() == null) {
             answer.addErrors(EtcdErrors.NO_LEADER.text());
         }

@@ -16,7 +16,6 @@ final class MissingCalls {
             Map.entry("Cluster/MemberRemove", MEMBERS),
             Map.entry("Cluster/MemberUpdate", MEMBERS),
             Map.entry("Cluster/MemberPromote", "members vote by themselves once they have caught up"),
-            Map.entry("Maintenance/Snapshot", "backups are taken by bin/snapshot, or GET /v1/snapshot"),
             Map.entry("Maintenance/Hash", "bin/trivet check compares the replicas"),
             Map.entry("Maintenance/Downgrade", "docs/operations.md says how to go back to an older version"));
 

@@ -1,6 +1,5 @@
 package io.trivet.server.http.etcd;
 
-import com.google.protobuf.ByteString;
 import io.trivet.etcd.AuthRoleAddRequest;
 import io.trivet.etcd.AuthRoleAddResponse;
 import io.trivet.etcd.AuthRoleDeleteRequest;
@@ -20,6 +19,7 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
+import io.trivet.server.migration.EtcdAccounts;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -41,9 +41,8 @@ import org.jspecify.annotations.Nullable;
 /** The roles of {@code etcdserverpb.Auth}. */
 final class RoleCalls {
     /** As the end of a range it stands for none, and as its beginning for the first key of all. */
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-
     private final TokenService tokens;
+
     private final AccountWrites accounts;
     private final AnswerHeaders headers;
 
@@ -132,19 +131,19 @@ final class RoleCalls {
 
     /** Replaces the permission for the same range, if the role has one. */
     private static AccountChange granted(Accounts all, AuthRoleGrantPermissionRequest asked) {
-        if (!asked.hasPerm()) {
+        if (!asked.hasPerm() || asked.getPerm().getPermType() == io.trivet.etcd.Permission.Type.UNRECOGNIZED) {
             throw EtcdErrors.NO_PERMISSION.exception();
         }
-        KeyRange range = range(asked.getPerm().getKey(), asked.getPerm().getRangeEnd());
-        List<Permission> allow = without(range, role(all, asked.getName()));
-        allow.add(new Permission(access(asked.getPerm().getPermType()), range));
+        Permission granted = EtcdAccounts.permission(asked.getPerm());
+        List<Permission> allow = without(keys(granted), role(all, asked.getName()));
+        allow.add(granted);
         allow.sort(Comparator.comparing(permission -> keys(permission).start(), Arrays::compareUnsigned));
         return put(asked.getName(), allow);
     }
 
     private static AccountChange revoked(Accounts all, AuthRoleRevokePermissionRequest asked) {
         Role role = role(all, asked.getRole());
-        List<Permission> left = without(range(asked.getKey(), asked.getRangeEnd()), role);
+        List<Permission> left = without(EtcdAccounts.range(asked.getKey(), asked.getRangeEnd()), role);
         if (left.size() == role.allow().size()) {
             throw EtcdErrors.PERMISSION_NOT_GRANTED.exception();
         }
@@ -162,19 +161,6 @@ final class RoleCalls {
         return Objects.requireNonNull(permission.keys()); // roles are about keys alone
     }
 
-    private static KeyRange range(ByteString key, ByteString end) {
-        return KeyValues.range(key.equals(ZERO) && !end.isEmpty() ? ByteString.EMPTY : key, end);
-    }
-
-    private static Access access(io.trivet.etcd.Permission.Type type) {
-        return switch (type) {
-            case READ -> Access.READ;
-            case WRITE -> Access.WRITE_ONLY;
-            case READWRITE -> Access.WRITE;
-            case UNRECOGNIZED -> throw EtcdErrors.NO_PERMISSION.exception();
-        };
-    }
-
     /** Users may ask for the roles that they have. */
     private CompletableFuture<AuthRoleGetResponse> get(Request request, AuthRoleGetRequest asked) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
@@ -188,30 +174,9 @@ final class RoleCalls {
                     role.name().equals(Role.ROOT) ? List.of(new Permission(Access.WRITE, KeyRange.ALL)) : role.allow();
             return AuthRoleGetResponse.newBuilder()
                     .setHeader(headers.now())
-                    .addAllPerm(allow.stream().map(RoleCalls::message).toList())
+                    .addAllPerm(allow.stream().map(EtcdAccounts::message).toList())
                     .build();
         });
-    }
-
-    private static io.trivet.etcd.Permission.Type type(Access access) {
-        return switch (access) {
-            case READ -> io.trivet.etcd.Permission.Type.READ;
-            case WRITE_ONLY -> io.trivet.etcd.Permission.Type.WRITE;
-            default -> io.trivet.etcd.Permission.Type.READWRITE;
-        };
-    }
-
-    private static io.trivet.etcd.Permission message(Permission permission) {
-        KeyRange keys = keys(permission);
-        byte[] end = keys.end();
-        io.trivet.etcd.Permission.Builder message = io.trivet.etcd.Permission.newBuilder()
-                .setPermType(type(permission.access()))
-                .setKey(ByteString.copyFrom(keys.start()));
-        if (!keys.isKey()) {
-            message.setRangeEnd(end == null ? ZERO : ByteString.copyFrom(end));
-            message.setKey(keys.start().length == 0 ? ZERO : message.getKey());
-        }
-        return message.build();
     }
 
     private CompletableFuture<AuthRoleListResponse> list(Request request, AuthRoleListRequest asked) {

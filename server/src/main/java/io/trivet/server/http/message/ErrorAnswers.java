@@ -171,7 +171,13 @@ public final class ErrorAnswers {
                         "lease_full",
                         "The lease is full",
                         "a lease has at most 100,000 records and 64 MiB of them; spread them over several leases");
-            case TOKEN_CHANGED, LOCK_OF_LEASE, ACCOUNTS_CHANGED ->
+            case MIGRATING ->
+                new Problem(
+                        503,
+                        "migrating",
+                        "The cluster is being migrated",
+                        "this cluster takes no writes while it copies etcd; trivet migrate --finish or --abort ends that");
+            case TOKEN_CHANGED, LOCK_OF_LEASE, ACCOUNTS_CHANGED, MIGRATION_ELSEWHERE, MIGRATION_DIFFERS ->
                 throw new AssertionError("what the caller may do has to be found out anew");
             case LEASE_EXISTS ->
                 new Problem(409, "lease_exists", "The lease exists", "another lease has the id that was chosen");

@@ -149,7 +149,7 @@ public final class WatchService implements AutoCloseable {
         if (!terms.watcher().allowed().getAsBoolean()) {
             throw FailureException.tokenEnded();
         }
-        WatchStart start = WatchStart.of(request, newest, store.compactedRevision());
+        WatchStart start = WatchStart.of(request, newest, store.compactedRevision(), store.firstChange());
         try {
             quota.take(request.keys(), terms.watcher());
         } catch (FailureException full) {

@@ -15,8 +15,11 @@ import io.trivet.server.service.watch.WatchRequest.Start;
  */
 record WatchStart(long newest, long first, boolean withState, boolean isReset, long until) {
 
-    /** @throws FailureException when there are no changes to begin with, any more or yet */
-    static WatchStart of(WatchRequest request, long newest, long compacted) {
+    /**
+     * @param firstChange the first revision whose changes are known
+     * @throws FailureException when there are no changes to begin with, any more or yet
+     */
+    static WatchStart of(WatchRequest request, long newest, long compacted, long firstChange) {
         long until = request.until() == WatchRequest.NOW ? newest : request.until();
         long first = switch (request.start()) {
             case NOW -> newest + 1;
@@ -25,14 +28,14 @@ record WatchStart(long newest, long first, boolean withState, boolean isReset, l
             case BEHIND -> request.revision() + 1;
         };
         boolean isUnknown = request.start() == Start.BEHIND && first > newest + 1;
-        if (request.withState() && (isUnknown || first <= compacted)) {
+        if (request.withState() && (isUnknown || first < firstChange)) {
             return new WatchStart(newest, newest + 1, true, true, until);
         } else if (isUnknown) {
             throw new FailureException(new Failure.Compacted(
                     compacted,
                     "revision " + request.revision() + " is above the newest, " + newest
                             + ": it was another cluster's, or this one's before a backup was restored"));
-        } else if (first <= compacted) {
+        } else if (first < firstChange) {
             throw compacted(first, compacted);
         } else if (first > newest + 1 && request.start() != Start.AT_ANY) {
             throw new FailureException(new Failure.Invalid(

@@ -285,7 +285,7 @@ class WatchServiceTest {
             Watch watch = new Watch(
                     i,
                     request,
-                    WatchStart.of(request, 1, 0),
+                    WatchStart.of(request, 1, 0, 1),
                     new LiveChanges(SystemScheduler.INSTANCE, () -> 1, reads),
                     reads,
                     gone -> {});

@@ -5,6 +5,7 @@ import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.HealthCheckRequest;
 import io.trivet.etcd.MemberListRequest;
 import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.SnapshotRequest;
 import io.trivet.etcd.StatusRequest;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.AnswerLimits;
@@ -115,6 +116,7 @@ public final class EtcdMethods {
         return !((message instanceof RangeRequest range && range.getSerializable())
                 || message instanceof AuthenticateRequest
                 || message instanceof StatusRequest
+                || message instanceof SnapshotRequest
                 || message instanceof MemberListRequest
                 || message instanceof HealthCheckRequest);
     }

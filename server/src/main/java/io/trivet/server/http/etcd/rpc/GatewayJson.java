@@ -10,6 +10,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,5 +66,10 @@ public final class GatewayJson {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e); // only messages within messages of unknown type cannot be written
         }
+    }
+
+    /** A message of a stream: a line. */
+    public static byte[] streamed(Message message) {
+        return ("{\"result\":" + text(message) + "}\n").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.trivet.server.http.message.Json;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
@@ -29,7 +28,7 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
 
     @Override
     public byte[] encode(Message message) {
-        return ("{\"result\":" + GatewayJson.text(message) + "}\n").getBytes(StandardCharsets.UTF_8);
+        return GatewayJson.streamed(message);
     }
 
     @Override

@@ -4,6 +4,10 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpAttachments;
+import io.undertow.util.HeaderMap;
+import io.undertow.util.HttpString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** How gRPC writes messages and their end: a flag and a length before each message, and a status behind the last. Stateless. */
 public final class GrpcMessages {
-    static final String MEDIA_TYPE = "application/grpc";
+    public static final String MEDIA_TYPE = "application/grpc";
 
     /** A flag that tells whether the message is compressed, and its length. */
     public static final int HEADER_BYTES = 1 + Integer.BYTES;
@@ -108,5 +112,12 @@ public final class GrpcMessages {
             }
         }
         return encoded.toString();
+    }
+
+    /** Has a status sent behind the last message. */
+    public static void endWith(HttpServerExchange exchange, GrpcStatus status) {
+        HeaderMap trailers = new HeaderMap();
+        trailers(status).forEach((name, value) -> trailers.put(new HttpString(name), value));
+        exchange.putAttachment(HttpAttachments.RESPONSE_TRAILERS, trailers);
     }
 }

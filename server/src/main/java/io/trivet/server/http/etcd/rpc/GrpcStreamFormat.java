@@ -2,9 +2,6 @@ package io.trivet.server.http.etcd.rpc;
 
 import com.google.protobuf.Message;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.server.protocol.http.HttpAttachments;
-import io.undertow.util.HeaderMap;
-import io.undertow.util.HttpString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,9 +85,7 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
 
     @Override
     public byte[] end(HttpServerExchange exchange, GrpcStatus status) {
-        HeaderMap trailers = new HeaderMap();
-        GrpcMessages.trailers(status).forEach((name, value) -> trailers.put(new HttpString(name), value));
-        exchange.putAttachment(HttpAttachments.RESPONSE_TRAILERS, trailers);
+        GrpcMessages.endWith(exchange, status);
         return NOTHING;
     }
 }

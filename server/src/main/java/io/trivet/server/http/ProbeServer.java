@@ -1,0 +1,114 @@
+package io.trivet.server.http;
+
+import io.trivet.server.auth.Authenticator;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.message.Body;
+import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.Parameters;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.http.message.Response;
+import io.trivet.server.transport.IoThreads;
+import io.undertow.UndertowOptions;
+import io.undertow.server.DefaultByteBufferPool;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpOpenListener;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import io.undertow.util.SameThreadExecutor;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.xnio.OptionMap;
+import org.xnio.StreamConnection;
+import org.xnio.channels.AcceptingChannel;
+
+/** The listener of {@code http.probe_listen}: probes and metrics alone, without TLS and without a token. Runs on the clients' I/O threads. */
+final class ProbeServer implements HttpHandler {
+    private static final int MAX_CONNECTIONS = 32;
+    private static final int BUFFER_BYTES = 4 << 10;
+
+    /** So that silent connections soon make room. */
+    private static final int IDLE_MILLIS = 5_000;
+
+    private final NodeConfig config;
+    private final MetricsHandler metrics;
+    private volatile RouteIndex routes;
+
+    ProbeServer(NodeConfig config, MetricsHandler metrics, Probes probes) {
+        this.config = config;
+        this.metrics = metrics;
+        this.routes = new RouteIndex(Routes.forProbes(probes, Rule.OPEN, metrics));
+    }
+
+    void use(Probes probes) {
+        routes = new RouteIndex(Routes.forProbes(probes, Rule.OPEN, metrics));
+    }
+
+    /** Returns what ends it. */
+    Closeable listen(IoThreads threads, NodeConfig.Address address) throws IOException {
+        HttpOpenListener opened = new HttpOpenListener(
+                new DefaultByteBufferPool(false, BUFFER_BYTES),
+                OptionMap.builder()
+                        .set(UndertowOptions.MAX_HEADER_SIZE, 4 * BUFFER_BYTES)
+                        .set(UndertowOptions.MAX_ENTITY_SIZE, (long) BUFFER_BYTES)
+                        .set(UndertowOptions.IDLE_TIMEOUT, IDLE_MILLIS)
+                        .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, IDLE_MILLIS)
+                        .getMap());
+        opened.setRootHandler(this);
+        AcceptingChannel<StreamConnection> listener = threads.listen(
+                new InetSocketAddress(address.host(), address.port()),
+                HttpServer.socketOptions(MAX_CONNECTIONS),
+                opened::handleEvent);
+        listener.resumeAccepts();
+        return listener;
+    }
+
+    @Override
+    public void handleRequest(HttpServerExchange exchange) {
+        exchange.setPersistent(false);
+        exchange.dispatch(
+                SameThreadExecutor.INSTANCE,
+                () -> call(exchange)
+                        .exceptionally(failure -> ErrorAnswers.response(failure, false))
+                        .thenAcceptAsync(response -> send(exchange, response), exchange.getIoThread()));
+    }
+
+    private CompletableFuture<Response> call(HttpServerExchange exchange) {
+        try {
+            Route route = routes.find(exchange.getRequestMethod().toString(), exchange.getRequestPath());
+            if (route == null) {
+                return CompletableFuture.completedFuture(
+                        Response.text(404, "this address has only /livez, /readyz, /health and /metrics"));
+            }
+            return route.endpoint()
+                    .handle(new Request(
+                            exchange,
+                            Parameters.parse(exchange.getQueryString(), route.parameters()),
+                            new byte[0],
+                            new byte[0],
+                            config.limits(),
+                            Authenticator.openCall(exchange.getSourceAddress().getAddress()),
+                            (waiting, ended) -> {
+                                throw new IllegalStateException("no probe waits");
+                            }));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static void send(HttpServerExchange exchange, Response response) {
+        exchange.setStatusCode(response.status());
+        response.headers()
+                .forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
+        exchange.getResponseHeaders()
+                .put(Headers.CONTENT_TYPE, response.contentType())
+                .put(Headers.CACHE_CONTROL, "no-store");
+        exchange.getResponseSender()
+                .send(ByteBuffer.wrap(((Body.Whole) Objects.requireNonNull(response.body())).bytes()));
+    }
+}

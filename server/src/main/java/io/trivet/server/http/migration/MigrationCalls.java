@@ -1,0 +1,218 @@
+package io.trivet.server.http.migration;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.LeaseTimeToLiveResponse;
+import io.trivet.etcd.MigrationPosition;
+import io.trivet.etcd.MigrationRequest;
+import io.trivet.etcd.MigrationResponse;
+import io.trivet.etcd.MigrationResponse.Result;
+import io.trivet.etcd.MigrationStatus;
+import io.trivet.etcd.MigrationStatusRequest;
+import io.trivet.etcd.StoredAccounts;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.etcd.rpc.EtcdMethods;
+import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.GrpcStatus;
+import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.http.message.Subject;
+import io.trivet.server.migration.EtcdAccounts;
+import io.trivet.server.migration.RecordLimits;
+import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.TokenService;
+import io.trivet.statemachine.StoreView;
+import io.trivet.statemachine.accounts.Accounts;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.CopiedRecord;
+import io.trivet.statemachine.command.MigrationStep;
+import io.trivet.statemachine.command.MigrationStep.CopiedLease;
+import io.trivet.statemachine.command.MigrationStep.Position;
+import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.storage.Migration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code trivet.Migration}, for {@code bin/trivet migrate}. */
+public final class MigrationCalls {
+    /** Of the records of a step, unless one value is longer. */
+    public static final int MAX_STEP_BYTES = 8 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationCalls.class);
+    private static final int REST = 64 << 10;
+
+    private final KeyValueService keys;
+    private final TokenService tokens;
+    private final ClientWrites writes;
+    private final Executor readers;
+    private final RecordLimits limits;
+    private final Scheduler scheduler;
+
+    /** The highest revision that a status or a step has told, and since when. Guarded by this. */
+    private long toldRevision = -1;
+
+    private long toldSince;
+
+    public MigrationCalls(Services services, RecordLimits limits) {
+        this.keys = services.keys();
+        this.tokens = services.tokens();
+        this.writes = new ClientWrites(keys, services.leases());
+        this.readers = services.lists().parts();
+        this.limits = limits;
+        this.scheduler = services.scheduler();
+    }
+
+    public void addTo(EtcdMethods methods) {
+        methods.add(
+                new Signature("trivet.Migration/Status", List.of(), Rule.ADMIN, false, REST),
+                MigrationStatusRequest.getDefaultInstance(),
+                (request, asked) -> keys.whenFresh(
+                        ReadOptions.linearizable(request.timeout()),
+                        request.executor(),
+                        readers,
+                        () -> keys.view(this::status)));
+        methods.add(
+                new Signature(
+                        "trivet.Migration/Step",
+                        List.of(),
+                        Rule.ADMIN,
+                        true,
+                        Math.max(MAX_STEP_BYTES, limits.maxValueBytes()) + REST),
+                MigrationRequest.getDefaultInstance(),
+                this::step);
+    }
+
+    private MigrationStatus status(StoreView view) {
+        Migration migration = view.migration();
+        MigrationStatus.Builder status = MigrationStatus.newBuilder()
+                .setKeys(view.state().keys())
+                .setUnchangedMillis(unchangedMillis(view.state().revision()))
+                .setMaxKeyBytes(limits.maxKeyBytes())
+                .setMaxValueBytes(limits.maxValueBytes());
+        MigrationPosition.Builder position =
+                MigrationPosition.newBuilder().setRevision(view.state().revision());
+        if (migration != null) {
+            status.setSource(migration.source());
+            if (migration.nextKey() != null) {
+                position.setNextKey(ByteString.copyFrom(migration.nextKey()));
+            }
+        }
+        return status.setPosition(position).build();
+    }
+
+    private synchronized long unchangedMillis(long revision) {
+        if (revision > toldRevision) {
+            toldRevision = revision;
+            toldSince = scheduler.nanoTime();
+        }
+        return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - toldSince);
+    }
+
+    private CompletableFuture<MigrationResponse> step(Request request, MigrationRequest asked) {
+        MigrationStep step;
+        try {
+            step = step(asked);
+        } catch (IllegalArgumentException e) {
+            throw new GrpcStatus(GrpcStatus.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage())).exception();
+        }
+        request.setSubjects(() -> List.of(Subject.none()));
+        MigrationResponse.Builder response =
+                kept(tokens.known(), asked.getFinish().getAccounts());
+        return writes.write(request, new Command.Migrate(asked.getSource(), step), null, null)
+                .thenApply(outcome -> {
+                    Result result = result(outcome);
+                    unchangedMillis(outcome.revision());
+                    if (result == Result.DONE && asked.hasBegin()) {
+                        LOG.info(
+                                "a copy of etcd begins at revision {}; clients cannot write until the migration is finished",
+                                outcome.revision());
+                    } else if (result == Result.DONE && asked.hasFinish()) {
+                        LOG.info("the migration from etcd is finished at revision {}", outcome.revision());
+                    }
+                    return response.setResult(result).build();
+                });
+    }
+
+    private static MigrationResponse.Builder kept(Accounts own, StoredAccounts theirs) {
+        return MigrationResponse.newBuilder()
+                .addAllKeptUsers(theirs.getUsersList().stream()
+                        .map(user -> user.getName().toStringUtf8())
+                        .filter(name -> own.user(name) != null)
+                        .toList())
+                .addAllKeptRoles(theirs.getRolesList().stream()
+                        .map(role -> role.getName().toStringUtf8())
+                        .filter(own.roles()::containsKey)
+                        .toList());
+    }
+
+    private static Result result(Outcome outcome) {
+        Outcome.Reason reason = outcome instanceof Outcome.NotPossible refusal ? refusal.reason() : null;
+        if (reason == Outcome.Reason.MIGRATION_ELSEWHERE) {
+            return Result.ELSEWHERE;
+        } else if (reason == Outcome.Reason.MIGRATION_DIFFERS || reason == Outcome.Reason.TOO_LARGE) {
+            return Result.COPY_AGAIN;
+        }
+        ErrorAnswers.requirePossible(outcome);
+        return Result.DONE;
+    }
+
+    private MigrationStep step(MigrationRequest asked) {
+        return switch (asked.getStepCase()) {
+            case BEGIN -> new MigrationStep.Begin(revision(asked.getBegin()));
+            case COPY ->
+                new MigrationStep.Copy(
+                        position(asked.getCopy().getFrom()),
+                        position(asked.getCopy().getTo()),
+                        records(asked.getCopy().getRecordsList()));
+            case FOLLOW -> new MigrationStep.Follow(records(asked.getFollow().getChangesList()));
+            case RECALL ->
+                new MigrationStep.Recall(
+                        asked.getRecall().getRevision(),
+                        asked.getRecall().getKeysList().stream()
+                                .map(ByteString::toByteArray)
+                                .toList());
+            case LEASES ->
+                new MigrationStep.SetLeases(asked.getLeases().getLeasesList().stream()
+                        .map(MigrationCalls::lease)
+                        .toList());
+            case FINISH ->
+                new MigrationStep.Finish(
+                        asked.getFinish().getRevision(),
+                        EtcdAccounts.changes(asked.getFinish().getAccounts()));
+            case ABORT -> new MigrationStep.Abort();
+            case STEP_NOT_SET -> throw new IllegalArgumentException("this node does not know the step");
+        };
+    }
+
+    /** Enough must be left for the revisions that follow. */
+    private static long revision(long revision) {
+        if (revision > Long.MAX_VALUE / 2) {
+            throw new IllegalArgumentException("revision " + revision + " is too high");
+        }
+        return revision;
+    }
+
+    private static Position position(MigrationPosition position) {
+        return new Position(
+                revision(position.getRevision()),
+                position.hasNextKey() ? position.getNextKey().toByteArray() : null);
+    }
+
+    private List<CopiedRecord> records(List<KeyValue> records) {
+        return records.stream().map(limits::copied).toList();
+    }
+
+    /** etcd rounds the time down, and no lease may end early. */
+    private static CopiedLease lease(LeaseTimeToLiveResponse lease) {
+        return new CopiedLease(
+                lease.getID(), lease.getGrantedTTL(), Math.max(0, Math.min(lease.getGrantedTTL(), lease.getTTL() + 1)));
+    }
+}

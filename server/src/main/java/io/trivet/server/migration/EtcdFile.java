@@ -1,0 +1,246 @@
+package io.trivet.server.migration;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.StoredAccounts;
+import io.trivet.etcd.StoredLease;
+import io.trivet.etcd.StoredRole;
+import io.trivet.etcd.StoredUser;
+import io.trivet.statemachine.checkpoint.Sha256;
+import io.trivet.statemachine.command.MigrationStep;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/**
+ * A snapshot of etcd 3, or the file {@code member/snap/db} of a member: a {@link Bolt} file, and in a snapshot its SHA-256. The buckets are
+ * those of {@code server/storage/schema} in etcd. One thread. Methods throw {@link EtcdFileException} when the file is cut or damaged.
+ */
+public final class EtcdFile {
+    /** By revision: each version of each record since the last compaction. */
+    static final String RECORDS = "key";
+
+    static final String LEASES = "lease";
+    static final String META = "meta";
+    static final String AUTH = "auth";
+    static final String USERS = "authUsers";
+    static final String ROLES = "authRoles";
+
+    static final String ENABLED = "authEnabled";
+    static final String COMPACTION_ENDED = "finishedCompactRev";
+    static final String COMPACTION_BEGUN = "scheduledCompactRev";
+
+    static final int DIGEST_BYTES = 32;
+
+    /** The revision, an underscore, and the place within the revision. A deletion has a {@code t} behind them. */
+    private static final int REVISION_BYTES = 17;
+
+    /** A file without a digest is a multiple of this. */
+    private static final int SECTOR_BYTES = 512;
+
+    private static final int MAX_ACCOUNT_BYTES = 32 << 20;
+
+    private final FileChannel file;
+    private final BoltReader bolt;
+
+    /** Receives what a file has. */
+    public interface Visitor<T> {
+        void visit(T row) throws IOException;
+    }
+
+    /** @param file stays open */
+    public EtcdFile(FileChannel file) throws IOException {
+        this.file = file;
+        this.bolt = new BoltReader(file, Set.of(RECORDS, LEASES, META, AUTH, USERS, ROLES));
+        if (!hasDigest() && file.size() % SECTOR_BYTES != 0) {
+            throw new EtcdFileException("is cut short, or has bytes behind its end");
+        } else if (!bolt.has(RECORDS) || !bolt.has(META)) {
+            throw new EtcdFileException("is a file of bbolt, but has no data of etcd");
+        }
+    }
+
+    /** Whether a file with these first 8 KiB is meant to be one; it may be damaged. */
+    public static boolean isOne(byte[] head) {
+        return BoltReader.isOne(head);
+    }
+
+    static byte[] revisionKey(long revision, long place) {
+        return ByteBuffer.allocate(REVISION_BYTES)
+                .putLong(revision)
+                .put((byte) '_')
+                .putLong(place)
+                .array();
+    }
+
+    /** Whether it is a snapshot. Without a digest, damage within a value cannot be noticed. */
+    public boolean hasDigest() throws IOException {
+        return file.size() % SECTOR_BYTES == DIGEST_BYTES;
+    }
+
+    /**
+     * Reads the whole file, and compares it with its digest if it has one.
+     *
+     * @param progress receives how many bytes are read so far
+     * @return the SHA-256 of all but that digest, in hex
+     */
+    public String verify(LongConsumer progress) throws IOException {
+        long end = file.size() - (hasDigest() ? DIGEST_BYTES : 0);
+        MessageDigest sha = Sha256.digest();
+        InputStream in = Channels.newInputStream(file.position(0));
+        for (long at = 0; at < end; ) {
+            byte[] part = in.readNBytes((int) Math.min(256 << 10, end - at));
+            if (part.length == 0) {
+                throw new EtcdFileException("was cut short while it was read");
+            }
+            sha.update(part);
+            at += part.length;
+            progress.accept(at);
+        }
+        byte[] digest = sha.digest();
+        if (hasDigest() && !Arrays.equals(digest, in.readNBytes(DIGEST_BYTES))) {
+            throw EtcdFileException.damaged("its SHA-256 is not the one at its end");
+        }
+        return HexFormat.of().formatHex(digest);
+    }
+
+    /**
+     * What a file has.
+     *
+     * @param keys empty if etcd was in the middle of a compaction: only a store of all keys tells then
+     */
+    public record Summary(long revision, OptionalLong keys, long leases, int users, int roles) {}
+
+    /** Reads all rows. A compaction leaves one version of each key, and each later one tells whether it makes or deletes a key. */
+    public Summary summary() throws IOException {
+        long compacted = compaction(COMPACTION_ENDED);
+        long[] keysAndLeases = {0, 0};
+        long revision = records(record -> {
+            if (record.getModRevision() <= compacted) {
+                keysAndLeases[0] += record.getVersion() > 0 ? 1 : 0;
+            } else {
+                keysAndLeases[0] += record.getVersion() == 0 ? -1 : record.getVersion() == 1 ? 1 : 0;
+            }
+        });
+        leases(lease -> keysAndLeases[1]++);
+        StoredAccounts accounts = accounts();
+        OptionalLong keys =
+                compaction(COMPACTION_BEGUN) > compacted ? OptionalLong.empty() : OptionalLong.of(keysAndLeases[0]);
+        return new Summary(revision, keys, keysAndLeases[1], accounts.getUsersCount(), accounts.getRolesCount());
+    }
+
+    /** 0 before the first. */
+    private long compaction(String name) throws IOException {
+        long[] revision = {0};
+        bolt.read(META, (key, value) -> {
+            if (new String(key, StandardCharsets.ISO_8859_1).equals(name)) {
+                revision[0] = revision(value.order(ByteOrder.BIG_ENDIAN));
+            }
+        });
+        return revision[0];
+    }
+
+    /**
+     * Reads all versions of all records, the oldest first. A deletion has version 0.
+     *
+     * @return the revision of the file
+     */
+    public long records(Visitor<KeyValue> visitor) throws IOException {
+        long[] newest = {Math.max(1, Math.max(compaction(COMPACTION_BEGUN), compaction(COMPACTION_ENDED)))};
+        bolt.read(RECORDS, (key, value) -> {
+            long revision = revision(ByteBuffer.wrap(key));
+            newest[0] = Math.max(newest[0], revision);
+            if (value.hasRemaining()) { // a restore with --bump-revision leaves an empty row
+                visitor.visit(record(revision, key.length > REVISION_BYTES, parse(KeyValue.parser(), value)));
+            }
+        });
+        return newest[0];
+    }
+
+    private static long revision(ByteBuffer key) throws EtcdFileException {
+        boolean hasLength =
+                key.limit() == REVISION_BYTES || (key.limit() == REVISION_BYTES + 1 && key.get(REVISION_BYTES) == 't');
+        if (!hasLength || key.get(Long.BYTES) != '_' || key.getLong(0) < 0 || key.getLong(0) > Long.MAX_VALUE / 2) {
+            throw EtcdFileException.damaged("it has a revision that is none");
+        }
+        return key.getLong(0);
+    }
+
+    private static KeyValue record(long revision, boolean isDeletion, KeyValue record) throws EtcdFileException {
+        if (record.getKey().isEmpty()
+                || (!isDeletion && (record.getModRevision() != revision || record.getVersion() < 1))) {
+            throw EtcdFileException.damaged("the record of revision " + revision + " is wrong");
+        }
+        return isDeletion
+                ? KeyValue.newBuilder()
+                        .setKey(record.getKey())
+                        .setModRevision(revision)
+                        .build()
+                : record;
+    }
+
+    public void leases(Visitor<StoredLease> visitor) throws IOException {
+        bolt.read(LEASES, (key, value) -> {
+            StoredLease lease = parse(StoredLease.parser(), value);
+            if (key.length != Long.BYTES
+                    || ByteBuffer.wrap(key).getLong() != lease.getId()
+                    || lease.getTtl() < 0
+                    || lease.getTtl() > MigrationStep.CopiedLease.MAX_TTL) {
+                throw EtcdFileException.damaged("a lease is wrong");
+            }
+            visitor.visit(lease);
+        });
+    }
+
+    public StoredAccounts accounts() throws IOException {
+        StoredAccounts.Builder accounts = StoredAccounts.newBuilder();
+        long[] bytes = {0};
+        bolt.read(USERS, (name, value) -> {
+            StoredUser user = parse(StoredUser.parser(), value);
+            requireAccount(name, user.getName(), bytes[0] += value.limit());
+            accounts.addUsers(user);
+        });
+        bolt.read(ROLES, (name, value) -> {
+            StoredRole role = parse(StoredRole.parser(), value);
+            requireAccount(name, role.getName(), bytes[0] += value.limit());
+            if (role.getPermissionsList().stream()
+                    .anyMatch(one -> one.getPermType() == io.trivet.etcd.Permission.Type.UNRECOGNIZED)) {
+                throw EtcdFileException.damaged("a role has a permission of an unknown type");
+            }
+            accounts.addRoles(role);
+        });
+        bolt.read(AUTH, (key, value) -> {
+            if (new String(key, StandardCharsets.ISO_8859_1).equals(ENABLED)) {
+                accounts.setEnabled(value.equals(ByteBuffer.wrap(new byte[] {1})));
+            }
+        });
+        return accounts.build();
+    }
+
+    private static void requireAccount(byte[] key, ByteString name, long bytesSoFar) throws EtcdFileException {
+        if (!Arrays.equals(key, name.toByteArray())) {
+            throw EtcdFileException.damaged("a user or a role is wrong");
+        } else if (bytesSoFar > MAX_ACCOUNT_BYTES) {
+            throw new EtcdFileException("has more than 32 MiB of users and roles");
+        }
+    }
+
+    private static <T> T parse(Parser<T> parser, ByteBuffer value) throws EtcdFileException {
+        try {
+            return parser.parseFrom(value.duplicate());
+        } catch (InvalidProtocolBufferException e) {
+            throw EtcdFileException.damaged("a row cannot be decoded");
+        }
+    }
+}

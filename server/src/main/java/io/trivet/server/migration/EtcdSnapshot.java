@@ -1,0 +1,126 @@
+package io.trivet.server.migration;
+
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.StoredAccounts;
+import io.trivet.etcd.StoredLease;
+import io.trivet.etcd.StoredRole;
+import io.trivet.etcd.StoredUser;
+import io.trivet.statemachine.accounts.Accounts;
+import io.trivet.statemachine.checkpoint.RecordsByRevision;
+import io.trivet.statemachine.checkpoint.Sha256;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+
+/** A store as a snapshot that etcd restores: an {@link EtcdFile} that is compacted to its revision. One thread. */
+public final class EtcdSnapshot {
+    private final RecordsByRevision store;
+    private final StoredAccounts accounts;
+    private final long accountsRevision;
+    private final BoltWriter.Layout layout;
+
+    /** Reads all records, but not their long values. */
+    public EtcdSnapshot(RecordsByRevision store) throws IOException {
+        this.store = store;
+        Accounts all = store.accounts();
+        this.accounts = EtcdAccounts.stored(all);
+        this.accountsRevision = all.revision();
+        this.layout = BoltWriter.measure(this::buckets);
+    }
+
+    public long bytes() {
+        return layout.bytes() + EtcdFile.DIGEST_BYTES;
+    }
+
+    public void writeTo(OutputStream out) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        BoltWriter.write(this::buckets, layout, new DigestOutputStream(out, digest));
+        out.write(digest.digest());
+    }
+
+    /** A restore of etcd makes the members. */
+    private void buckets(BoltWriter file) throws IOException {
+        file.bucket("alarm", none -> {});
+        file.bucket(EtcdFile.AUTH, bucket -> {
+            bucket.put(name(EtcdFile.ENABLED), new byte[] {(byte) (accounts.getEnabled() ? 1 : 0)});
+            bucket.put(name("authRevision"), number(accountsRevision));
+        });
+        file.bucket(EtcdFile.ROLES, bucket -> {
+            for (StoredRole role : accounts.getRolesList()) {
+                bucket.put(role.getName().toByteArray(), role.toByteArray());
+            }
+        });
+        file.bucket(EtcdFile.USERS, bucket -> {
+            for (StoredUser user : accounts.getUsersList()) {
+                bucket.put(user.getName().toByteArray(), user.toByteArray());
+            }
+        });
+        file.bucket("cluster", none -> {});
+        file.bucket(EtcdFile.RECORDS, this::records);
+        file.bucket(
+                EtcdFile.LEASES,
+                bucket -> store.leases((id, ttlMillis) -> {
+                    long seconds = Math.max(1, LongMath.divide(ttlMillis, 1000, RoundingMode.CEILING));
+                    bucket.put(
+                            number(id),
+                            StoredLease.newBuilder()
+                                    .setId(id)
+                                    .setTtl(seconds)
+                                    .build()
+                                    .toByteArray());
+                }));
+        file.bucket("members", none -> {});
+        file.bucket("members_removed", none -> {});
+        file.bucket(EtcdFile.META, bucket -> {
+            byte[] revision = EtcdFile.revisionKey(Math.max(1, store.state().revision()), 0);
+            bucket.put(name("consistent_index"), number(store.state().appliedIndex()));
+            bucket.put(name(EtcdFile.COMPACTION_ENDED), revision);
+            bucket.put(name(EtcdFile.COMPACTION_BEGUN), revision);
+        });
+    }
+
+    private void records(BoltWriter.Tree bucket) throws IOException {
+        long[] revisionAndPlace = {0, 0};
+        store.records((key, record, valueBytes, value) -> {
+            revisionAndPlace[1] = record.modRevision() == revisionAndPlace[0] ? revisionAndPlace[1] + 1 : 0;
+            revisionAndPlace[0] = record.modRevision();
+            KeyValue head = KeyValue.newBuilder()
+                    .setKey(ByteString.copyFrom(key))
+                    .setCreateRevision(record.createRevision())
+                    .setModRevision(record.modRevision())
+                    .setVersion(record.version())
+                    .setLease(record.lease())
+                    .build();
+            int field = valueBytes == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(valueBytes) + valueBytes;
+            bucket.put(
+                    EtcdFile.revisionKey(record.modRevision(), revisionAndPlace[1]),
+                    head.getSerializedSize() + field,
+                    () -> head.toBuilder()
+                            .setValue(UnsafeByteOperations.unsafeWrap(value.get()))
+                            .build()
+                            .toByteArray());
+        });
+        if (revisionAndPlace[0]
+                < store.state()
+                        .revision()) { // etcd's tools take the last row's for that of the file; they write such a row
+            // too
+            bucket.put(EtcdFile.revisionKey(store.state().revision(), 0), new byte[0]);
+        }
+    }
+
+    private static byte[] name(String name) {
+        return name.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static byte[] number(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+}

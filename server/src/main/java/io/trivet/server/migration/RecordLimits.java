@@ -1,0 +1,63 @@
+package io.trivet.server.migration;
+
+import io.trivet.etcd.KeyValue;
+import io.trivet.server.auth.KeyText;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.statemachine.command.CopiedRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Which records of etcd a cluster takes. */
+public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
+    /** Those that no configuration exceeds. */
+    public static final RecordLimits HIGHEST = new RecordLimits(4096, 16 << 20);
+
+    public static RecordLimits of(NodeConfig.Limits limits) {
+        return new RecordLimits(limits.maxKeyBytes(), limits.maxValueBytes());
+    }
+
+    /** Why a record cannot come, as a sentence with its key; null if it can. */
+    public @Nullable String refusal(KeyValue record) {
+        int key = record.getKey().size();
+        int value = record.getValue().size();
+        if (record.getVersion() == 0) {
+            return null;
+        } else if (key > maxKeyBytes) {
+            return name(record) + " has " + key + " bytes, and limits.max_key allows " + maxKeyBytes;
+        } else if (value > maxValueBytes) {
+            return "the value of " + name(record) + " has " + value + " bytes, and limits.max_value allows "
+                    + maxValueBytes;
+        } else if (record.getLease() < 0) {
+            return name(record) + " has a lease with a negative id, which Trivet does not have";
+        } else if (!CopiedRecord.isSound(record.getCreateRevision(), record.getModRevision(), record.getVersion())) {
+            return "the version of " + name(record) + " contradicts its revisions";
+        }
+        return null;
+    }
+
+    /** Names a record in a message; characters that would act on a terminal are left out. */
+    public static String name(KeyValue record) {
+        return "the key " + KeyText.quoted(record.getKey().toByteArray()).replaceAll("\\p{C}", "?");
+    }
+
+    /**
+     * A record, or with version 0 its deletion, as the log has it.
+     *
+     * @throws IllegalArgumentException when it cannot come
+     */
+    public CopiedRecord copied(KeyValue record) {
+        String refusal = refusal(record);
+        if (refusal != null) {
+            throw new IllegalArgumentException(refusal);
+        }
+        byte[] key = record.getKey().toByteArray();
+        return record.getVersion() == 0
+                ? CopiedRecord.deletion(key, record.getModRevision())
+                : new CopiedRecord(
+                        key,
+                        record.getCreateRevision(),
+                        record.getModRevision(),
+                        record.getVersion(),
+                        record.getLease(),
+                        record.getValue().toByteArray());
+    }
+}
