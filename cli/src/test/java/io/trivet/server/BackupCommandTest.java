@@ -498,6 +498,24 @@ class BackupCommandTest {
         return Stream.concat(Stream.of(first), Stream.of(more)).toArray(String[]::new);
     }
 
+    @Test
+    @Tag("gate")
+    void when_aNodeHasNoQuorum_then_itGivesABackupOnRequestAndSaysItsAge() throws Exception {
+        Path file = folder.resolve("saved");
+        try (TestCluster cluster = new TestCluster(folder)) {
+            assertEquals(201, cluster.ask(0, "PUT", "/v1/kv/k", "v").status());
+            assertEquals(200, cluster.ask(0, "GET", "/v1/kv/k", "").status());
+            cluster.stop(1);
+            cluster.stop(2);
+            String node = "--endpoint=127.0.0.1:" + cluster.port(0);
+            Run saved = run("snapshot", "save", file.toString(), node, "--stale");
+            assertEquals(0, saved.code, saved.err);
+            assertTrue(
+                    saved.out.contains("1 keys") && saved.err.contains("may lack the writes of the last "),
+                    saved.out + saved.err);
+        }
+    }
+
     private static Run run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -44,6 +44,7 @@ public final class AsyncTrivetClient {
     private static final String TAKEOVER = CLUSTER + "/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
     private static final String LEASES = "/v1/leases";
+    private static final String SNAPSHOT = "/v1/snapshot";
     private static final String TOKENS = "/v1/auth/tokens";
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String BYTES = "application/octet-stream";
@@ -400,27 +401,46 @@ public final class AsyncTrivetClient {
 
     /** The stream is written to by one thread at a time, and stays open. */
     public CompletableFuture<Long> backup(OutputStream out, Duration patience) {
+        return backup(
+                new Call(Kind.READ, "GET", SNAPSHOT, timeout), out, patience, answer -> answer.number("Kv-Revision"));
+    }
+
+    public CompletableFuture<Optional<Duration>> staleBackup(OutputStream out, Duration patience) {
+        return backup(
+                new Call(Kind.READ, "GET", SNAPSHOT, timeout).query("consistency", "stale"),
+                out,
+                patience,
+                AsyncTrivetClient::staleness);
+    }
+
+    private static Optional<Duration> staleness(Answer answer) {
+        String age = answer.headers().firstValue("Kv-Staleness").orElse("");
+        return age.matches("[0-9]{1,18}ms")
+                ? Optional.of(Duration.ofMillis(Long.parseLong(age.replace("ms", ""))))
+                : Optional.empty();
+    }
+
+    private <T> CompletableFuture<T> backup(
+            Call asked, OutputStream out, Duration patience, Function<Answer, T> result) {
         WritableByteChannel channel = Channels.newChannel(out);
         AtomicReference<@Nullable Download> download = new AtomicReference<>();
-        Call call = new Call(Kind.READ, "GET", "/v1/snapshot", timeout)
-                .preparedIn(patience)
-                .receiver(info -> {
-                    Download begun = new Download(transport, patience, piece -> {
-                        while (piece.hasRemaining()) {
-                            channel.write(piece);
-                        }
-                    });
-                    download.set(begun);
-                    return begun;
-                });
+        Call call = asked.preparedIn(patience).receiver(info -> {
+            Download begun = new Download(transport, patience, piece -> {
+                while (piece.hasRemaining()) {
+                    channel.write(piece);
+                }
+            });
+            download.set(begun);
+            return begun;
+        });
         CompletableFuture<Answer> answered = transport.send(call);
-        CompletableFuture<Long> whole = answered.thenCompose(answer -> {
+        CompletableFuture<T> whole = answered.thenCompose(answer -> {
             expect(answer, 200);
             return Objects.requireNonNull(download.get()).begin().handle((done, failure) -> {
                 if (failure != null) {
                     throw new TrivetException("the backup was cut off" + Answer.reason(failure), 200, "", failure);
                 }
-                return answer.number("Kv-Revision");
+                return result.apply(answer);
             });
         });
         whole.whenComplete((revision, failure) -> {

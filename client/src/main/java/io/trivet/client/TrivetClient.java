@@ -369,6 +369,14 @@ public final class TrivetClient implements AutoCloseable {
         return read(async.backup(out, patience));
     }
 
+    /**
+     * Writes a backup of what a node has, also without a quorum. Returns for how long before it writes may be missing; empty if the node
+     * has had no leader since its start.
+     */
+    public Optional<Duration> staleBackup(OutputStream out, Duration patience) {
+        return read(async.staleBackup(out, patience));
+    }
+
     private static <T> T read(CompletableFuture<T> answer) {
         return await(answer, e -> new TrivetException("interrupted before the answer came", 0, "", e));
     }

@@ -1,8 +1,9 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.checkpoint.BackupFile;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
@@ -18,11 +19,11 @@ import org.slf4j.LoggerFactory;
 public final class ExtractedBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExtractedBackup.class);
 
-    private final BackupFile file;
+    private final Restorable file;
     private final Path folder;
     private final Store store;
 
-    private ExtractedBackup(BackupFile file, Path folder, Store store) {
+    private ExtractedBackup(Restorable file, Path folder, Store store) {
         this.file = file;
         this.folder = folder;
         this.store = store;
@@ -34,8 +35,8 @@ public final class ExtractedBackup implements AutoCloseable {
      * @param temporary an existing folder, in which the temporary one is made
      */
     public static ExtractedBackup open(Path file, Path temporary, Progress progress) throws BackupException {
-        BackupFile backup = Verification.digests(file, progress);
-        return open(file, backup, makeFolder(temporary), progress);
+        Restorable backup = Restorable.verify(file, RecordLimits.HIGHEST, progress);
+        return open(backup, makeFolder(temporary), progress);
     }
 
     /**
@@ -43,27 +44,31 @@ public final class ExtractedBackup implements AutoCloseable {
      *
      * @param folder the temporary one; what an interrupted process has left there is deleted
      */
-    static ExtractedBackup open(Path file, BackupFile backup, Path folder, Progress progress) throws BackupException {
+    static ExtractedBackup open(Restorable backup, Path folder, Progress progress) throws BackupException {
         Path extracted = folder.resolve("store");
         try {
-            extract(file, extracted, progress.begin("extracted"));
-            LongConsumer checked = progress.begin("checked");
-            long bytes = 0;
-            for (Part part : backup.manifest().parts()) {
-                if (ImmutableFiles.isOne(extracted.resolve(part.name()))) {
-                    ImmutableFiles.verify(extracted.resolve(part.name()));
-                }
-                bytes += part.bytes();
-                checked.accept(bytes);
+            extract(backup, extracted, progress.begin("extracted"));
+            if (backup instanceof TrivetBackup own) {
+                verifyChecksums(own.file().manifest(), extracted, progress.begin("checked"));
             }
-            return new ExtractedBackup(
-                    backup, folder, Store.open(extracted, backup.manifest().clusterId(), StoppedNode.STORE));
+            return new ExtractedBackup(backup, folder, Store.open(extracted, backup.clusterId(), StoppedNode.STORE));
         } catch (StoreException e) {
             delete(folder);
-            throw damaged(file, e);
+            throw damaged(backup.path(), e);
         } catch (BackupException | RuntimeException | Error e) {
             delete(folder);
             throw e;
+        }
+    }
+
+    private static void verifyChecksums(CheckpointManifest manifest, Path extracted, LongConsumer progress) {
+        long bytes = 0;
+        for (Part part : manifest.parts()) {
+            if (ImmutableFiles.isOne(extracted.resolve(part.name()))) {
+                ImmutableFiles.verify(extracted.resolve(part.name()));
+            }
+            bytes += part.bytes();
+            progress.accept(bytes);
         }
     }
 
@@ -81,11 +86,11 @@ public final class ExtractedBackup implements AutoCloseable {
         }
     }
 
-    private static void extract(Path file, Path folder, LongConsumer progress) throws BackupException {
+    private static void extract(Restorable backup, Path folder, LongConsumer progress) throws BackupException {
         try {
             Disk.deleteTree(Disk.parent(folder));
             Disk.makeFolders(Disk.parent(folder));
-            BackupFile.extract(file, folder, progress);
+            backup.extract(folder, progress);
         } catch (IOException e) {
             throw new BackupException(Kind.DISK, "cannot make " + Disk.parent(folder) + ": " + Disk.reason(e), e);
         } catch (StoreException e) {
@@ -94,7 +99,7 @@ public final class ExtractedBackup implements AutoCloseable {
     }
 
     /** What the file says of itself. */
-    public BackupFile file() {
+    public Restorable file() {
         return file;
     }
 

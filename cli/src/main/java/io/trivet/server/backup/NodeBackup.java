@@ -9,6 +9,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A backup from a running node. */
@@ -16,12 +19,19 @@ public final class NodeBackup implements Source {
     private final URI node;
     private final TrivetClient client;
     private final Duration patience;
+    private final @Nullable Consumer<Optional<Duration>> stale;
 
     /**
      * @param client of this node alone
      * @param patience how long the node may send nothing
      */
     public NodeBackup(URI node, TrivetClient client, Duration patience) {
+        this(node, client, patience, null);
+    }
+
+    /** @param stale unless null the node needs no quorum, and this learns how old its data may be */
+    public NodeBackup(URI node, TrivetClient client, Duration patience, @Nullable Consumer<Optional<Duration>> stale) {
+        this.stale = stale;
         this.node = node;
         this.client = client;
         this.patience = patience;
@@ -31,14 +41,20 @@ public final class NodeBackup implements Source {
     public void writeTo(OutputStream out) throws IOException, BackupException {
         Watched target = new Watched(out);
         try {
-            client.backup(target, patience);
+            if (stale == null) {
+                client.backup(target, patience);
+            } else {
+                stale.accept(client.staleBackup(target, patience));
+            }
         } catch (TrivetException e) {
             if (target.failure != null) {
                 throw target.failure;
             }
             String why =
                     e.silentNodes().isEmpty() ? node + " gives no backup: " + e.detail() : ClientFailure.sentence(e);
-            throw new BackupException(Kind.NODE, why, e);
+            boolean lacksQuorum =
+                    stale == null && Set.of("no_leader", "timeout").contains(e.code());
+            throw new BackupException(Kind.NODE, why + (lacksQuorum ? " (--stale takes what the node has)" : ""), e);
         }
     }
 

@@ -62,7 +62,7 @@ public final class OldBackups {
     /** Reads only the head and the last line: that finds files that were cut short, without reading all backups each time. */
     private static boolean isWhole(Path file) {
         try {
-            Verification.inspect(file);
+            TrivetBackup.inspect(file);
             return true;
         } catch (BackupException e) {
             LOG.warn("{}; it does not count as one of the backups to keep", e.getMessage());

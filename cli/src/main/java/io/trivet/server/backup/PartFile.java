@@ -109,7 +109,7 @@ final class PartFile implements AutoCloseable {
 
     private void requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
         try {
-            Verification.requireSound(path, backup, work(path), progress);
+            Verification.requireSound(new TrivetBackup(path, backup), work(path), progress);
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP
                     ? new BackupException(

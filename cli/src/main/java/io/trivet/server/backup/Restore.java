@@ -10,9 +10,9 @@ import io.trivet.server.folder.FolderContent;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Origin;
+import io.trivet.server.migration.RecordLimits;
 import io.trivet.server.raft.RaftBootstrap;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
@@ -60,7 +60,7 @@ public final class Restore {
      * @param tokens how many tokens work again that worked when the backup was made
      */
     public record Result(
-            BackupFile backup,
+            Restorable backup,
             long revision,
             long used,
             int tokens,
@@ -118,10 +118,10 @@ public final class Restore {
         }
         requireElsewhere(file);
         Optional<NodeUser> owner = NodeUser.other(root);
-        BackupFile backup = Verification.digests(file, progress);
+        Restorable backup = Restorable.verify(file, RecordLimits.of(config.limits()), progress);
         observer.done(Step.VERIFIED);
         String origin = Origin.restored(backup.digest(), bump, dropTokens, config.members());
-        long revision = backup.manifest().revision() + bump;
+        long revision = backup.revision() + bump;
         Path aside = DataFolder.finishMoveAside(root);
         long used = 0;
         if (isUsed()) {
@@ -131,21 +131,21 @@ public final class Restore {
                 } else if (old.identity().state() != State.RESTORING) {
                     requirePermission(old.identity());
                     used = revision(old);
-                    requireNewRevisions(used, backup.manifest().revision());
-                    requireSpace(backup.manifest().partBytes());
-                    requireSound(file, backup, progress);
+                    requireNewRevisions(used, backup.revision());
+                    requireSpace(backup.storeBytes());
+                    requireSound(backup, progress);
                     aside = setAside(old);
                 } else {
                     clear(old);
-                    requireSound(file, backup, progress);
+                    requireSound(backup, progress);
                 }
             }
         } else {
-            requireSpace(backup.manifest().partBytes());
-            requireSound(file, backup, progress);
+            requireSpace(backup.storeBytes());
+            requireSound(backup, progress);
         }
         observer.done(Step.MOVED_ASIDE);
-        int tokens = fill(file, backup, origin, progress);
+        int tokens = fill(backup, origin, progress);
         if (owner.isPresent()) {
             give(owner.get());
         }
@@ -153,8 +153,8 @@ public final class Restore {
     }
 
     /** On the data folder's disk, which has space for the store. */
-    private void requireSound(Path file, BackupFile backup, Progress progress) throws BackupException {
-        Verification.requireSound(file, backup, work(), progress);
+    private void requireSound(Restorable backup, Progress progress) throws BackupException {
+        Verification.requireSound(backup, work(), progress);
     }
 
     /** A hidden name, which is no part of a node. */
@@ -287,15 +287,11 @@ public final class Restore {
         }
     }
 
-    private int fill(Path file, BackupFile backup, String origin, Progress progress)
-            throws BackupException, DataFolderException {
+    private int fill(Restorable backup, String origin, Progress progress) throws BackupException, DataFolderException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
             folder.clear();
-            BackupFile extracted = BackupFile.extract(file, folder.store(), progress.begin("restored"));
-            if (!extracted.digest().equals(backup.digest())) {
-                throw new BackupException(Kind.NOT_A_BACKUP, file + " was replaced while it was being restored", null);
-            }
+            backup.extract(folder.store(), progress.begin("restored"));
             observer.done(Step.EXTRACTED);
             RestoredStore.rebase(folder.store(), config.clusterId(), bump, StoppedNode.STORE);
             if (dropTokens) {
@@ -305,13 +301,11 @@ public final class Restore {
             int tokens;
             try (Store store = Store.open(folder.store(), config.clusterId(), StoppedNode.STORE)) {
                 tokens = store.tokens().size();
-                RaftBootstrap.make(
-                        SystemScheduler.INSTANCE,
-                        config,
-                        folder.raft(),
-                        store,
-                        version,
-                        digests -> digests.learn(folder.store(), backup.manifest()));
+                RaftBootstrap.make(SystemScheduler.INSTANCE, config, folder.raft(), store, version, digests -> {
+                    if (backup instanceof TrivetBackup own) {
+                        digests.learn(folder.store(), own.file().manifest());
+                    }
+                });
             }
             observer.done(Step.BOOTSTRAPPED);
             folder.update(folder.identity().with(State.NEW, origin));

@@ -3,8 +3,6 @@ package io.trivet.server.backup;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.StoreView;
-import io.trivet.statemachine.checkpoint.BackupFile;
-import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.StoreException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -19,7 +17,7 @@ import java.util.function.LongConsumer;
  * @param content SHA-256 in hex over all rows of its store. It is the same for all replicas at the same log index,
  *     though their files differ
  */
-public record Verification(BackupFile backup, AuditReport audit, String content) {
+public record Verification(Restorable backup, AuditReport audit, String content) {
 
     /**
      * Verifies a backup file.
@@ -40,38 +38,20 @@ public record Verification(BackupFile backup, AuditReport audit, String content)
      *
      * @param work a directory for the store, which is made and deleted
      */
-    static void requireSound(Path file, BackupFile digested, Path work, Progress progress) throws BackupException {
-        try (ExtractedBackup backup = ExtractedBackup.open(file, digested, work, progress)) {
-            audit(file, backup, progress);
-        }
-    }
-
-    /** Reads a backup file's head and trailer; verifies only the manifest's own digest, and the sizes. */
-    public static BackupFile inspect(Path file) throws BackupException {
-        try {
-            return BackupFile.inspect(file);
-        } catch (StoreException e) {
-            throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    /** Verifies every digest, and nothing else. */
-    static BackupFile digests(Path file, Progress progress) throws BackupException {
-        try {
-            return BackupFile.verify(file, progress.begin("verified"));
-        } catch (StoreException e) {
-            throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
+    static void requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
+        try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
+            audit(digested.path(), backup, progress);
         }
     }
 
     private static AuditReport audit(Path file, ExtractedBackup backup, Progress progress) throws BackupException {
-        CheckpointManifest manifest = backup.file().manifest();
         AuditReport audit = read(file, backup, progress.begin("audited"), StoreView::audit);
-        if (audit.revision() != manifest.revision()
-                || audit.compactedRevision() != manifest.compactedRevision()
-                || audit.keys() != manifest.keys()) {
+        if (!backup.file().describes(audit)) {
             throw new BackupException(
-                    Kind.NOT_A_BACKUP, "the store in " + file + " is not the one that its manifest describes", null);
+                    Kind.NOT_A_BACKUP,
+                    "the store in " + file + " is not the one that "
+                            + (backup.file() instanceof TrivetBackup ? "its manifest" : "its history") + " describes",
+                    null);
         }
         return audit;
     }

@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.backup.EtcdBackup;
+import io.trivet.server.backup.Restorable;
+import io.trivet.server.backup.TrivetBackup;
 import io.trivet.server.backup.Verification;
 import io.trivet.server.client.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
@@ -16,6 +19,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verification describes its store; null when only the head was read
  */
-record BackupReport(Path file, BackupFile backup, @Nullable Verification verification) {
+record BackupReport(
+        Path file, Restorable described, @Nullable Verification verification) {
     /** JSON is UTF-8, but the output has the locale's encoding. ASCII is the same in both. */
     private static final ObjectWriter JSON = JsonMapper.builder()
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
@@ -32,14 +37,65 @@ record BackupReport(Path file, BackupFile backup, @Nullable Verification verific
 
     void print(PrintWriter out, boolean json) {
         if (json) {
-            out.println(text(json()));
+            out.println(text(described instanceof TrivetBackup own ? json(own.file()) : json((EtcdBackup) described)));
+        } else if (described instanceof TrivetBackup own) {
+            print(out, own.file());
         } else {
-            print(out);
+            print(out, (EtcdBackup) described);
         }
         out.flush();
     }
 
-    private void print(PrintWriter out) {
+    private void print(PrintWriter out, EtcdBackup backup) {
+        OptionalLong keys = keys(backup);
+        line(out, "file", file);
+        line(out, "size", backup.bytes() + " bytes (" + Sizes.format(backup.bytes()) + ")");
+        line(out, "sha-256", backup.digest());
+        line(out, "made by", backup.hasDigest() ? "etcd, as a snapshot" : "etcd, as the file of a member");
+        line(out, "revision", backup.revision());
+        line(
+                out,
+                "keys",
+                keys.isPresent() ? keys.getAsLong() : "not known, as etcd was compacting; snapshot verify counts them");
+        line(out, "leases", backup.summary().leases());
+        line(
+                out,
+                "users, roles",
+                backup.summary().users() + ", " + backup.summary().roles());
+        if (verification != null) {
+            line(out, "content sha-256", verification.content());
+        }
+        line(
+                out,
+                "verified",
+                (backup.hasDigest() ? "its digest and its pages" : "its pages; it has no digest")
+                        + (verification == null ? "" : "; a store can be made of it"));
+    }
+
+    private OptionalLong keys(EtcdBackup backup) {
+        return verification == null
+                ? backup.summary().keys()
+                : OptionalLong.of(verification.audit().keys());
+    }
+
+    private ObjectNode json(EtcdBackup backup) {
+        ObjectNode node = new ObjectMapper()
+                .createObjectNode()
+                .put("file", file.toString())
+                .put("bytes", backup.bytes())
+                .put("sha256", backup.digest())
+                .put("software", "etcd")
+                .put("has_digest", backup.hasDigest())
+                .put("revision", backup.revision());
+        keys(backup).ifPresent(keys -> node.put("keys", keys));
+        node.put("leases", backup.summary().leases())
+                .put("users", backup.summary().users())
+                .put("roles", backup.summary().roles())
+                .put("verified", verification != null);
+        return verification == null ? node : node.put("content_sha256", verification.content());
+    }
+
+    private void print(PrintWriter out, BackupFile backup) {
         CheckpointManifest manifest = backup.manifest();
         line(out, "file", file);
         line(out, "size", backup.bytes() + " bytes (" + Sizes.format(backup.bytes()) + ")");
@@ -77,7 +133,7 @@ record BackupReport(Path file, BackupFile backup, @Nullable Verification verific
         out.printf(Locale.ROOT, "%-20s %s%n", name, value);
     }
 
-    private ObjectNode json() {
+    private ObjectNode json(BackupFile backup) {
         CheckpointManifest manifest = backup.manifest();
         ObjectNode node = new ObjectMapper()
                 .createObjectNode()

@@ -2,7 +2,8 @@ package io.trivet.server.cli;
 
 import io.trivet.server.ExitCode;
 import io.trivet.server.backup.BackupException;
-import io.trivet.server.backup.Verification;
+import io.trivet.server.backup.BackupInput;
+import io.trivet.server.backup.Restorable;
 import io.trivet.server.cli.options.VersionProvider;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -11,7 +12,8 @@ import picocli.CommandLine.Mixin;
 /** {@code trivet snapshot inspect}: describes a backup by its head. */
 @Command(
         name = "inspect",
-        description = "Shows what a backup says of itself: whose, when, revision, keys, sizes. Its parts are not read.",
+        description =
+                "Shows what a backup says of itself: whose, when, revision, keys, sizes. Its parts are not read; a file of etcd is.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class InspectCommand implements Callable<Integer> {
@@ -21,7 +23,9 @@ final class InspectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws BackupException {
         Main.logOnlyWarnings();
-        report.print(Verification.inspect(report.file()), null);
+        try (BackupInput input = BackupInput.open(report.file(), null, System.in)) {
+            report.print(Restorable.inspect(input.file()), null);
+        }
         return ExitCode.OK.code();
     }
 }

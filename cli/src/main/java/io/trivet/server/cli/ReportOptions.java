@@ -1,7 +1,7 @@
 package io.trivet.server.cli;
 
+import io.trivet.server.backup.Restorable;
 import io.trivet.server.backup.Verification;
-import io.trivet.statemachine.checkpoint.BackupFile;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 /** The options of the commands that report on a backup. */
 final class ReportOptions {
-    @Parameters(paramLabel = "FILE", description = "a backup")
+    @Parameters(paramLabel = "FILE", description = "a backup, or a file of etcd; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 
@@ -27,7 +27,7 @@ final class ReportOptions {
     }
 
     /** @param verification null when only the head of the backup was read */
-    void print(BackupFile backup, @Nullable Verification verification) {
+    void print(Restorable backup, @Nullable Verification verification) {
         new BackupReport(file, backup, verification).print(spec.commandLine().getOut(), json);
     }
 }

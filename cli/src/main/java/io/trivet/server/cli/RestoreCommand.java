@@ -3,6 +3,8 @@ package io.trivet.server.cli;
 import io.trivet.server.ExitCode;
 import io.trivet.server.Version;
 import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.BackupInput;
+import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restore;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.VersionProvider;
@@ -10,7 +12,6 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolderException;
-import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class RestoreCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "a backup")
+    @Parameters(
+            paramLabel = "FILE",
+            description =
+                    "a backup, a snapshot of etcd, or the file member/snap/db of an etcd that is gone; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 
@@ -79,8 +83,10 @@ final class RestoreCommand implements Callable<Integer> {
         Main.logOnlyWarnings();
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
         Restore.Result result;
-        try (ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
-            result = new Restore(nodeConfig, bump, moveAside, dropTokens, Version.current()).run(file, progress);
+        try (BackupInput input = BackupInput.open(file, null, System.in);
+                ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+            result =
+                    new Restore(nodeConfig, bump, moveAside, dropTokens, Version.current()).run(input.file(), progress);
         }
         if (result.used() >= result.revision()) {
             spec.commandLine()
@@ -96,21 +102,30 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private void print(PrintWriter out, NodeConfig nodeConfig, Restore.Result result) {
-        CheckpointManifest manifest = result.backup().manifest();
         if (result.movedAside() != null) {
             out.printf(Locale.ROOT, "the data folder that was there is now %s%n", result.movedAside());
         }
         out.printf(
                 Locale.ROOT,
-                "%s %s in %s: %d keys of cluster %s as of %s; revisions go on above %d%n",
+                "%s %s in %s: %s; revisions go on above %d%n",
                 result.again() ? "nothing to do, this was restored already:" : "restored",
                 nodeConfig.nodeId(),
                 nodeConfig.dataDir(),
-                manifest.keys(),
-                manifest.clusterId(),
-                manifest.created(),
+                result.backup().description(),
                 result.revision());
-        if (result.tokens() > 0) {
+        if (result.backup() instanceof EtcdBackup etcd) {
+            if (result.tokens() > 0) {
+                out.printf(
+                        Locale.ROOT,
+                        "users: %d, roles: %d, as they were then; --drop-tokens leaves the users out%n",
+                        result.tokens(),
+                        etcd.summary().roles());
+            }
+            if (!etcd.hasDigest()) {
+                out.println(
+                        "the file has no digest, so damage within a value would not be noticed; it may lack etcd's last writes");
+            }
+        } else if (result.tokens() > 0) {
             out.printf(
                     Locale.ROOT,
                     "its tokens work again, %d of them, also those that were revoked or changed since; --drop-tokens leaves"

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,11 @@ final class SaveCommand implements Callable<Integer> {
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "the data folder of a node that does not run")
     private @Nullable Path dataDir;
+
+    @Option(
+            names = "--stale",
+            description = "takes what a node has, also without a quorum, and says how old that may be")
+    private boolean isStale;
 
     @Option(names = "--force", description = "replaces FILE when it exists")
     private boolean force;
@@ -146,9 +152,27 @@ final class SaveCommand implements Callable<Integer> {
                         saved.backup().digest());
     }
 
+    /** To standard error, as the backup itself may go to standard output. */
+    private void printAge(URI node, Optional<Duration> age) {
+        spec.commandLine()
+                .getErr()
+                .println(
+                        "trivet: "
+                                + age.map(time -> String.format(
+                                                Locale.ROOT,
+                                                "the backup of %s may lack the writes of the last %.1f s",
+                                                node,
+                                                time.toMillis() / 1000.0))
+                                        .orElse(
+                                                node
+                                                        + " has had no leader since its start, so its backup may lack any number of writes; compare its revision with that of the others"));
+    }
+
     private void checkOptions() {
         if (dataDir != null && endpoints.areGiven()) {
             throw wrong("--data-dir goes neither with --endpoint nor with --config");
+        } else if (isStale && (keep != null || dataDir != null)) {
+            throw wrong("--stale goes neither with --keep nor with --data-dir");
         } else if (keep != null && (force || dataDir != null)) {
             throw wrong("--keep goes neither with --force nor with --data-dir");
         } else if (file.toString().equals(STANDARD_OUTPUT) && (keep != null || force || dataDir != null)) {
@@ -177,7 +201,8 @@ final class SaveCommand implements Callable<Integer> {
                     spec.commandLine().getErr().println("trivet: " + last.getMessage() + "; asking the next node");
                 }
                 try (TrivetClient client = endpoints.connectTo(node)) {
-                    return attempt.from(new NodeBackup(node, client, patience));
+                    return attempt.from(
+                            new NodeBackup(node, client, patience, isStale ? age -> printAge(node, age) : null));
                 } catch (BackupException e) {
                     if (e.kind() != BackupException.Kind.NODE || isFinal.getAsBoolean()) {
                         throw e;

@@ -2,9 +2,9 @@ package io.trivet.server.cli;
 
 import io.trivet.server.ExitCode;
 import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.Verification;
 import io.trivet.server.cli.options.VersionProvider;
-import io.trivet.statemachine.disk.Disk;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +41,10 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws BackupException {
         Main.logOnlyWarnings();
-        Path folder = temporary == null ? Disk.parent(report.file()) : temporary;
         Verification result;
-        try (ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
-            result = Verification.run(report.file(), folder, progress);
+        try (BackupInput input = BackupInput.open(report.file(), temporary, System.in);
+                ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+            result = Verification.run(input.file(), input.temporary(), progress);
         }
         report.print(result.backup(), result);
         return ExitCode.OK.code();

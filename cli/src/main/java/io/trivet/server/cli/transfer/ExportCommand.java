@@ -10,6 +10,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.ExitCode;
 import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.records.KeyValueJson;
@@ -18,7 +19,6 @@ import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import java.io.ByteArrayOutputStream;
@@ -60,7 +60,8 @@ public final class ExportCommand extends RecordCommand {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "from a backup that trivet snapshot has saved, and not from the cluster")
+            description =
+                    "from a backup that trivet snapshot has saved, or a snapshot of etcd, and not from the cluster")
     private @Nullable Path backup;
 
     @Option(
@@ -119,8 +120,8 @@ public final class ExportCommand extends RecordCommand {
     }
 
     private ExitCode fromBackup(Path file) throws IOException, BackupException {
-        Path folder = temporary == null ? Disk.parent(file) : temporary;
-        try (ExtractedBackup opened = ExtractedBackup.open(file, folder, Progress.NONE)) {
+        try (BackupInput input = BackupInput.open(file, temporary, terminal.in());
+                ExtractedBackup opened = ExtractedBackup.open(input.file(), input.temporary(), Progress.NONE)) {
             Store store = opened.store();
             long clusterMillis = store.time().millis();
             ListRequest request = new ListRequest(
@@ -135,9 +136,8 @@ public final class ExportCommand extends RecordCommand {
             while (true) {
                 ListRequest next = request;
                 if (!(store.view(view -> view.list(next)) instanceof ListResult.Page page)) {
-                    throw misuse("the backup has the revisions "
-                            + opened.file().manifest().compactedRevision() + " to "
-                            + opened.file().manifest().revision());
+                    throw misuse(
+                            "the backup has the revisions " + store.compactedRevision() + " to " + store.revision());
                 }
                 for (ListResult.Entry entry : page.entries()) {
                     if (entry instanceof ListResult.Item item && item.record().modRevision() > changedAfter) {

@@ -1,0 +1,55 @@
+package io.trivet.server.backup;
+
+import io.trivet.server.migration.EtcdFile;
+import io.trivet.statemachine.checkpoint.BackupFile;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** What people take for a backup, by its first bytes. */
+public enum FileKind {
+    TRIVET(""),
+    ETCD(""),
+    ETCD_V2("is a file of etcd v2, whose keys Trivet does not have; the data of etcd 3 is in member/snap/db"),
+    ETCD_LOG("is a log of etcd; its data is in member/snap/db"),
+    COMPRESSED("is compressed; unpack it first"),
+    OTHER("");
+
+    /** So many tell the kind. */
+    public static final int HEAD_BYTES = 8 << 10;
+
+    /** gzip, zip, zstd, xz and bzip2. */
+    private static final Pattern PACKED =
+            Pattern.compile("\\x1F\\x8B|PK\\x03\\x04|\\x28\\xB5\\x2F\\xFD|\\xFD7zXZ|BZh[1-9]");
+
+    /** A file {@code .snap}: two lengths and a checksum, then the JSON of the v2 store. Or a response of that API. */
+    private static final Pattern V2 =
+            Pattern.compile("\\x08.{3,20}\\{\"Root\":|\\{\"action\":\"get\",\"node\":", Pattern.DOTALL);
+
+    /** The length of its first record, and that record's type. */
+    private static final Pattern LOG = Pattern.compile(".\\x00{6}.\\x08\\x04\\x10", Pattern.DOTALL);
+
+    private final String refusal;
+
+    FileKind(String refusal) {
+        this.refusal = refusal;
+    }
+
+    public static FileKind of(byte[] head) {
+        String text = new String(head, StandardCharsets.ISO_8859_1);
+        if (text.startsWith(BackupFile.MAGIC)) {
+            return TRIVET;
+        } else if (PACKED.matcher(text).lookingAt()) {
+            return COMPRESSED;
+        } else if (EtcdFile.isOne(head)) {
+            return ETCD;
+        } else if (V2.matcher(text).lookingAt()) {
+            return ETCD_V2;
+        }
+        return LOG.matcher(text).lookingAt() ? ETCD_LOG : OTHER;
+    }
+
+    /** Why no command reads it, to follow its name; empty if one may. */
+    public String refusal() {
+        return refusal;
+    }
+}

@@ -1,0 +1,86 @@
+package io.trivet.server.backup;
+
+import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.migration.RecordLimits;
+import io.trivet.statemachine.AuditReport;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/** A file that a store can be made from: a backup of Trivet, or a file of etcd. */
+public sealed interface Restorable permits TrivetBackup, EtcdBackup {
+
+    /**
+     * Reads a whole file, and compares every digest.
+     *
+     * @param limits for the records of etcd
+     */
+    static Restorable verify(Path file, RecordLimits limits, Progress progress) throws BackupException {
+        return isOfEtcd(file) ? EtcdBackup.verify(file, limits, progress) : TrivetBackup.verify(file, progress);
+    }
+
+    /** Reads as little as tells what a file has. */
+    static Restorable inspect(Path file) throws BackupException {
+        return isOfEtcd(file)
+                ? EtcdBackup.verify(file, RecordLimits.HIGHEST, Progress.NONE)
+                : TrivetBackup.inspect(file);
+    }
+
+    private static boolean isOfEtcd(Path file) throws BackupException {
+        if (Files.isDirectory(file)) {
+            throw new BackupException(Kind.NOT_A_BACKUP, file + " is a directory" + advice(file), null);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            FileKind kind = FileKind.of(in.readNBytes(FileKind.HEAD_BYTES));
+            if (!kind.refusal().isEmpty()) {
+                throw new BackupException(Kind.NOT_A_BACKUP, file + " " + kind.refusal(), null);
+            }
+            return kind == FileKind.ETCD;
+        } catch (IOException e) {
+            throw new BackupException(Kind.NOT_A_BACKUP, "cannot read " + file + ": " + Disk.reason(e), e);
+        }
+    }
+
+    private static String advice(Path directory) {
+        return Stream.of("member/snap/db", "snap/db", "db")
+                .map(directory::resolve)
+                .filter(Files::isRegularFile)
+                .map(db -> "; etcd's data is in " + db)
+                .findFirst()
+                .orElse(
+                        Files.isDirectory(directory.resolve("member/snap"))
+                                ? " of etcd v2, whose keys Trivet does not have"
+                                : ", and no backup");
+    }
+
+    Path path();
+
+    /** A SHA-256 in hex, which tells it from every other. */
+    String digest();
+
+    long revision();
+
+    /** About what its store takes. */
+    long storeBytes();
+
+    /** That of the store which {@link #extract} makes. */
+    String clusterId();
+
+    /** What it has, and from where. */
+    String description();
+
+    /**
+     * Makes its store, which is on disk when this returns.
+     *
+     * @param directory must not exist; the one above it must
+     * @throws StoreException when the disk fails
+     */
+    void extract(Path directory, LongConsumer progress) throws BackupException;
+
+    /** Whether that store has what the file says. */
+    boolean describes(AuditReport store);
+}

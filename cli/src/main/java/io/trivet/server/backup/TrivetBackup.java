@@ -1,0 +1,70 @@
+package io.trivet.server.backup;
+
+import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.statemachine.AuditReport;
+import io.trivet.statemachine.checkpoint.BackupFile;
+import io.trivet.statemachine.command.StoreException;
+import java.nio.file.Path;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** A backup that Trivet has made. */
+public record TrivetBackup(Path path, BackupFile file) implements Restorable {
+
+    static TrivetBackup verify(Path path, Progress progress) throws BackupException {
+        return read(path, () -> BackupFile.verify(path, progress.begin("verified")));
+    }
+
+    /** Reads its head and trailer; verifies only the manifest's own digest, and the sizes. */
+    static TrivetBackup inspect(Path path) throws BackupException {
+        return read(path, () -> BackupFile.inspect(path));
+    }
+
+    private static TrivetBackup read(Path path, Supplier<BackupFile> reader) throws BackupException {
+        try {
+            return new TrivetBackup(path, reader.get());
+        } catch (StoreException e) {
+            throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Override
+    public String digest() {
+        return file.digest();
+    }
+
+    @Override
+    public long revision() {
+        return file.manifest().revision();
+    }
+
+    @Override
+    public long storeBytes() {
+        return file.manifest().partBytes();
+    }
+
+    @Override
+    public String clusterId() {
+        return file.manifest().clusterId();
+    }
+
+    @Override
+    public String description() {
+        return file.manifest().keys() + " keys of cluster " + clusterId() + " as of "
+                + file.manifest().created();
+    }
+
+    @Override
+    public void extract(Path directory, LongConsumer progress) throws BackupException {
+        if (!BackupFile.extract(path, directory, progress).digest().equals(digest())) {
+            throw new BackupException(Kind.NOT_A_BACKUP, path + " was replaced while it was being restored", null);
+        }
+    }
+
+    @Override
+    public boolean describes(AuditReport store) {
+        return store.revision() == revision()
+                && store.compactedRevision() == file.manifest().compactedRevision()
+                && store.keys() == file.manifest().keys();
+    }
+}
