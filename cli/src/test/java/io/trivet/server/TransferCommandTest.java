@@ -283,6 +283,9 @@ class TransferCommandTest {
                 "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"\"}  | is cut off, after 1 record",
                 "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"%\"}]  | , record 1 (bad/1): value is no base64",
                 "[{\"key\":\"bad/1\",\"value\":\"text\"}]  | (bad/1): there are no flags",
+                "{\"header\":{},\"kvs\":[{\"key\":\"YmFkLzE=\",\"value\":\"\"}],\"more\":true} | has only the first records",
+                "{\"header\":{},\"more\":true,\"kvs\":[{\"key\":\"YmFkLzE=\",\"value\":\"\"}]} | has only the first records",
+                "trivet-backup 1 | trivet restore makes a cluster of it",
                 "{\"header\":{},\"kvs\":[{\"key\":\"YmFkLzE=\"}]}  | has no values, as etcdctl writes it with --keys-only",
                 "{\"items\":[]}  | is neither an export of Trivet nor",
                 "key,value  | is neither an export of Trivet nor",
@@ -342,6 +345,14 @@ class TransferCommandTest {
             file.append("{\"key\":\"large/").append(i).append("\",\"value\":\"\"}\n");
         }
         assertEquals("0 new, 3 changed, 0 the same", imported(file.toString(), "--partial"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "\"0\"", "null"})
+    void when_aDumpSpellsOutThatThereIsNoLease_then_theRecordIsImported(String none) {
+        String dump =
+                "{\"header\":{},\"kvs\":[{\"key\":\"aw==\",\"value\":\"dg==\",\"lease\":" + none + "}],\"more\":false}";
+        assertEquals("1 new, 0 changed, 0 the same", imported(dump, "--prefix", "unleased" + none.length() + "/"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.ExitCode;
+import io.trivet.server.backup.FileKind;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.records.Text;
@@ -153,7 +154,9 @@ public final class ImportCommand extends RecordCommand {
     private long read(Progress progress, long total, Consumer<FileRecord> step) throws IOException, BadFileException {
         long count = 0;
         try (InputStream in = new BufferedInputStream(open(), BUFFER_BYTES)) {
-            RecordParser parser = new RecordParser(in, file.equals("-") ? "standard input" : file, isPartial);
+            String name = file.equals("-") ? "standard input" : file;
+            requireNoBackup(in, name);
+            RecordParser parser = new RecordParser(in, name, isPartial);
             for (FileRecord record = parser.next(); record != null; record = parser.next()) {
                 String newKey = newKey(record.key());
                 if (newKey.isEmpty() && record.value().length > 0) {
@@ -165,6 +168,19 @@ public final class ImportCommand extends RecordCommand {
             }
         }
         return count;
+    }
+
+    private void requireNoBackup(InputStream in, String name) throws IOException, BadFileException {
+        in.mark(FileKind.HEAD_BYTES);
+        FileKind kind = FileKind.of(in.readNBytes(FileKind.HEAD_BYTES));
+        in.reset();
+        if (kind == FileKind.TRIVET || kind == FileKind.ETCD) {
+            throw new BadFileException(
+                    name + (kind == FileKind.ETCD ? " is a snapshot of etcd" : " is a backup")
+                            + ": trivet restore makes a cluster of it, and trivet export --backup FILE | trivet import - writes its records to one that runs");
+        } else if (kind != FileKind.OTHER) {
+            throw new BadFileException(name + " " + kind.refusal());
+        }
     }
 
     private String newKey(String key) throws BadFileException {

@@ -96,7 +96,7 @@ final class RecordParser {
                     form = Form.CONSUL;
                 } else if (token == JsonToken.FIELD_NAME) { // what follows the records of etcd
                     parser.nextToken();
-                    parser.skipChildren();
+                    skipField();
                 } else if (token.isScalarValue()) {
                     throw unknown();
                 }
@@ -138,7 +138,7 @@ final class RecordParser {
                 case "value_base64" -> value = base64();
                 case "content_type" -> contentType = text();
                 case "ttl" -> ttl = ttl();
-                case "lease" -> hasLease = true;
+                case "lease" -> hasLease = !parser.getValueAsString("").matches("0*");
                 case "flags" -> flags = token.isNumeric() && parser.getDoubleValue() != 0 ? 1 : 0;
                 case "end" -> isEnd = true;
                 case "count" -> count = parser.getValueAsLong();
@@ -152,7 +152,7 @@ final class RecordParser {
                     form = Form.ETCD;
                     return null;
                 }
-                default -> parser.skipChildren();
+                default -> skipField();
             }
         }
         if (key == null && here == Form.TRIVET) {
@@ -169,6 +169,16 @@ final class RecordParser {
         check(here, value, flags);
         return new FileRecord(
                 String.valueOf(key), value == null ? new byte[0] : value, contentType, ttl, hasLease, flags > 0);
+    }
+
+    /** A list that has a limit says so, in etcd and here. */
+    private void skipField() throws IOException, BadFileException {
+        if ("more".equals(parser.currentName()) && parser.getValueAsBoolean() && !isPart) {
+            throw new BadFileException(
+                    name
+                            + " has only the first records of a list, as it has \"more\":true; get them without a limit. --partial takes them all the same");
+        }
+        parser.skipChildren();
     }
 
     private void check(Form here, byte @Nullable [] value, long flags) throws BadFileException {
