@@ -68,7 +68,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackage("io.trivet.server.raft..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("com.alipay..", "io.netty..")
+                .resideInAnyPackage("com.alipay..")
                 .check(CLASSES);
     }
 

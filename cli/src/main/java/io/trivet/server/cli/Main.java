@@ -1,6 +1,7 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.ExitCode;
+import io.trivet.server.cli.migrate.MigrateCommand;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
             LogLevelCommand.class,
             SnapshotCommand.class,
             RestoreCommand.class,
+            MigrateCommand.class,
             CertsCommand.class,
             DebugCommand.class,
             CompletionCommand.class,

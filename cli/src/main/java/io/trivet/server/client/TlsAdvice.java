@@ -8,10 +8,15 @@ public final class TlsAdvice {
     private TlsAdvice() {}
 
     public static String of(IOException failure) {
+        return of(failure, "--");
+    }
+
+    /** @param prefix of the options {@code ca}, {@code cert} and {@code key} */
+    public static String of(IOException failure, String prefix) {
         String problem = TlsProblem.of(failure);
         return switch (problem) {
-            case TlsProblem.UNKNOWN_CA -> problem + "; name that with --ca";
-            case TlsProblem.WANTS_CERTIFICATE -> problem + "; name yours with --cert and --key";
+            case TlsProblem.UNKNOWN_CA -> problem + "; name that with " + prefix + "ca";
+            case TlsProblem.WANTS_CERTIFICATE -> problem + "; name yours with " + prefix + "cert and " + prefix + "key";
             case TlsProblem.NO_TLS -> problem + "; write http:// in place of https://";
             default -> problem;
         };

@@ -191,9 +191,15 @@ public final class Endpoints {
 
     /** What to accept and to show where a node speaks TLS; null for what the JVM has. */
     public @Nullable SSLContext tls() {
-        Path trusted = given(authorities);
-        Path own = given(certificate);
-        Path ownKey = given(key);
+        return tls(null, null, null);
+    }
+
+    /** The same for another server, with those files in place of ours that are not null. */
+    public @Nullable SSLContext tls(
+            @Nullable Path otherAuthorities, @Nullable Path otherCertificate, @Nullable Path otherKey) {
+        Path trusted = otherAuthorities != null ? otherAuthorities : given(authorities);
+        Path own = otherCertificate != null ? otherCertificate : given(certificate);
+        Path ownKey = otherKey != null ? otherKey : given(key);
         if ((own == null) != (ownKey == null)) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--cert and --key go together");
         }
@@ -207,7 +213,7 @@ public final class Endpoints {
     }
 
     /** An environment variable may be set and empty. */
-    private static @Nullable Path given(@Nullable Path path) {
+    public static @Nullable Path given(@Nullable Path path) {
         return path == null || path.toString().isBlank() ? null : path;
     }
 
@@ -224,8 +230,12 @@ public final class Endpoints {
         return endpoints;
     }
 
-    /** Parses {@code host:port} or a URL; anything after the port is ignored. */
-    private static URI parse(String text) {
+    /**
+     * Parses {@code host:port} or a URL; anything after the port is ignored.
+     *
+     * @throws IllegalArgumentException when it is neither
+     */
+    public static URI parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches() || (form.group(1) == null && form.group(3) == null)) {
             throw new IllegalArgumentException("a node is written like node1:8001, 127.0.0.1:8001 or [::1]:8001");

@@ -1,0 +1,40 @@
+package io.trivet.server.cli.migrate;
+
+/** A call to etcd or to the cluster has failed. The message is a sentence for the operator. */
+final class CallException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    /** What helps. */
+    enum Kind {
+        /** To try again. */
+        UNAVAILABLE,
+        /** To go on from a later revision. */
+        COMPACTED,
+        /** To ask for less. */
+        TOO_LARGE,
+        /** Another user or token. */
+        DENIED,
+        /** Nothing that the command can do. */
+        REFUSED
+    }
+
+    private final Kind kind;
+
+    CallException(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    static CallException refused(String message) {
+        return new CallException(Kind.REFUSED, message);
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** Whether no repeat can help. */
+    boolean isFinal() {
+        return kind == Kind.DENIED || kind == Kind.REFUSED;
+    }
+}

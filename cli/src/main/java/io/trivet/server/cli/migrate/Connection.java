@@ -1,0 +1,259 @@
+package io.trivet.server.cli.migrate;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.lite.ProtoLiteUtils;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
+import io.trivet.etcd.AuthenticateRequest;
+import io.trivet.etcd.AuthenticateResponse;
+import io.trivet.server.cli.migrate.CallException.Kind;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** gRPC to one node of a {@link Peer} at a time. A call that fails goes to the next node, so only calls that may be repeated belong here. */
+final class Connection implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_MESSAGE_BYTES = 32 << 20;
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    /** etcd closes a connection that pings more often than every 5 s. */
+    private static final int PING_SECONDS = 10;
+
+    private final Peer peer;
+    private int current;
+    private boolean hasAnswered;
+    private @Nullable ManagedChannel channel;
+
+    /** Null while a login is due. */
+    private @Nullable String token;
+
+    /** The responses of a call that stays open. */
+    final class Responses<R> implements AutoCloseable {
+        private final BlockingClientCall<Message, R> call;
+        private final URI node = node();
+        private boolean hasEnded;
+
+        private Responses(BlockingClientCall<Message, R> call) {
+            this.call = call;
+        }
+
+        /** Null if none comes in time, or if there is no more. */
+        @Nullable R next(Duration wait) throws CallException, InterruptedException {
+            try {
+                R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
+                hasEnded = response == null;
+                return response;
+            } catch (TimeoutException e) {
+                return null;
+            } catch (StatusException e) {
+                CallException failure = peer.explain(e.getStatus(), node, true);
+                throw failure.kind() == Kind.UNAVAILABLE ? lost(String.valueOf(failure.getMessage())) : failure;
+            }
+        }
+
+        boolean hasEnded() {
+            return hasEnded;
+        }
+
+        /** Gives up this node. */
+        CallException lost(String reason) {
+            if (node.equals(node())) {
+                turn();
+            }
+            return new CallException(
+                    Kind.UNAVAILABLE, peer.name() + " has stopped sending: " + node + " (" + reason + ")");
+        }
+
+        @Override
+        public void close() {
+            call.cancel("no longer needed", null);
+        }
+    }
+
+    Connection(Peer peer) {
+        this.peer = peer;
+    }
+
+    /** The one that is asked next, and has given the last response. */
+    URI node() {
+        return peer.nodes().get(current);
+    }
+
+    <R extends Message> R call(String method, Message request, R type) throws CallException, InterruptedException {
+        return callAll(method, List.of(request), type).get(0);
+    }
+
+    /** Sends all requests at once. Asks each node once at most. */
+    <R extends Message> List<R> callAll(String method, List<? extends Message> requests, R type)
+            throws CallException, InterruptedException {
+        StringJoiner reasons = new StringJoiner(", ", peer.name() + " is unavailable: ", "");
+        for (int tried = 0; tried < peer.nodes().size(); tried++) {
+            try {
+                return callLoggedIn(method, requests, type);
+            } catch (StatusException e) {
+                CallException failure = peer.explain(e.getStatus(), node(), hasAnswered);
+                if (failure.kind() != Kind.UNAVAILABLE) {
+                    throw failure;
+                }
+                reasons.add(node() + " (" + failure.getMessage() + ")");
+                turn();
+            }
+        }
+        throw new CallException(Kind.UNAVAILABLE, reasons.toString());
+    }
+
+    private <R extends Message> List<R> callLoggedIn(String method, List<? extends Message> requests, R type)
+            throws StatusException, InterruptedException {
+        if (token != null) {
+            try {
+                return send(method, requests, type);
+            } catch (StatusException e) {
+                if (peer.login() == null || !Peer.isAboutToken(e.getStatus())) {
+                    throw e;
+                }
+                token = null;
+            }
+        }
+        token = logIn();
+        return send(method, requests, type);
+    }
+
+    private String logIn() throws StatusException, InterruptedException {
+        AuthenticateRequest login = peer.login();
+        try {
+            return login == null
+                    ? peer.token()
+                    : send("etcdserverpb.Auth/Authenticate", List.of(login), AuthenticateResponse.getDefaultInstance())
+                            .get(0)
+                            .getToken();
+        } catch (StatusException e) {
+            if (String.valueOf(e.getStatus().getDescription()).contains("authentication is not enabled")) {
+                return "";
+            }
+            throw e;
+        }
+    }
+
+    private <R extends Message> List<R> send(String method, List<? extends Message> requests, R type)
+            throws StatusException, InterruptedException {
+        MethodDescriptor<Message, R> descriptor = descriptor(method, MethodDescriptor.MethodType.UNARY, type);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        List<Future<R>> calls = new ArrayList<>();
+        for (Message request : requests) {
+            calls.add(ClientCalls.futureUnaryCall(channel().newCall(descriptor, options), request));
+        }
+        List<R> responses = new ArrayList<>();
+        try {
+            for (Future<R> call : calls) {
+                responses.add(call.get());
+            }
+        } catch (ExecutionException e) {
+            throw Status.fromThrowable(e).asException();
+        }
+        hasAnswered = true;
+        return responses;
+    }
+
+    /**
+     * Opens a stream. A call must have succeeded just before, which has found a node and logged in.
+     *
+     * @param isLast whether the request is the only one; a watch ends with its requests
+     */
+    <R extends Message> Responses<R> open(String method, Message request, boolean isLast, R type)
+            throws CallException, InterruptedException {
+        BlockingClientCall<Message, R> call = ClientCalls.blockingBidiStreamingCall(
+                channel(), descriptor(method, MethodDescriptor.MethodType.BIDI_STREAMING, type), CallOptions.DEFAULT);
+        Responses<R> responses = new Responses<>(call);
+        try {
+            call.write(request, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (StatusException | TimeoutException e) {
+            responses.close();
+            throw responses.lost("it takes no request");
+        }
+        if (isLast) {
+            call.halfClose();
+        }
+        return responses;
+    }
+
+    private Channel channel() {
+        if (channel == null) {
+            channel = connect(node());
+        }
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        if (token != null && !token.isEmpty()) {
+            headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        }
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private ManagedChannel connect(URI node) {
+        boolean isPlain = node.getScheme().equals("http");
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
+                        node.getHost(), node.getPort() > 0 ? node.getPort() : isPlain ? 80 : 443)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .flowControlWindow(WINDOW_BYTES)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
+                .disableServiceConfigLookUp()
+                .disableRetry();
+        if (isPlain) {
+            builder.usePlaintext();
+        } else if (peer.tls() != null) {
+            ApplicationProtocolConfig http2 = new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                    ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                    "h2");
+            builder.sslContext(new JdkSslContext(
+                    peer.tls(), true, null, IdentityCipherSuiteFilter.INSTANCE, http2, ClientAuth.NONE, null, false));
+        }
+        return builder.build();
+    }
+
+    private static <R extends Message> MethodDescriptor<Message, R> descriptor(
+            String method, MethodDescriptor.MethodType kind, R type) {
+        return MethodDescriptor.<Message, R>newBuilder(
+                        ProtoLiteUtils.<Message>marshaller(type), ProtoLiteUtils.marshaller(type))
+                .setType(kind)
+                .setFullMethodName(method)
+                .build();
+    }
+
+    /** A new channel connects at once, where one that has failed would wait. */
+    private void turn() {
+        close();
+        current = (current + 1) % peer.nodes().size();
+    }
+
+    @Override
+    public void close() {
+        if (channel != null) {
+            channel.shutdownNow();
+            channel = null;
+        }
+    }
+}

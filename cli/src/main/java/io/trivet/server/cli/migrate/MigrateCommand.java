@@ -1,0 +1,194 @@
+package io.trivet.server.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
+import io.trivet.etcd.MigrationRequest;
+import io.trivet.server.ExitCode;
+import io.trivet.server.cli.migrate.Mirror.EndedException;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.config.ConfigException;
+import io.trivet.statemachine.storage.Migration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code trivet migrate}. */
+@Command(
+        name = "migrate",
+        description = {
+            "Copies a running etcd into a cluster without records, and follows its changes until you stop it. Records keep their revisions,"
+                    + " versions and leases. Meanwhile clients can read from the cluster, but not write.",
+            "Then stop the programs that write to etcd, run it with --finish, and start them with the cluster's addresses.",
+            "It never writes to etcd. After an interruption, run it again."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = VersionProvider.class)
+public final class MigrateCommand implements Callable<Integer> {
+    /** Held, as they would lose their level otherwise. gRPC and Netty log stack traces for what the command says in a sentence. */
+    private static final List<Logger> LIBRARIES = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
+
+    @Mixin
+    private final SourceOptions source = new SourceOptions();
+
+    @Mixin
+    private final Endpoints endpoints = new Endpoints();
+
+    @Option(
+            names = "--finish",
+            description = "catches up, compares all records, copies users and roles, and opens the cluster for writes")
+    private boolean finishes;
+
+    @Option(
+            names = "--quiet-for",
+            paramLabel = "DURATION",
+            converter = FlagConverter.Patience.class,
+            defaultValue = "3s",
+            description = "with --finish: for how long no program may have written to etcd; by default 3s")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Duration quietTime;
+
+    @Option(names = "--skip-users", description = "with --finish: leaves out etcd's users and roles")
+    private boolean skipsUsers;
+
+    @Option(
+            names = "--tmp",
+            paramLabel = "DIR",
+            defaultValue = "${env:TMPDIR:-${sys:java.io.tmpdir}}",
+            description = "with --finish: where a snapshot of etcd is kept for a moment, if etcd has users or roles")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path temporary;
+
+    @Option(names = "--abort", description = "deletes what is copied, and opens the cluster for writes")
+    private boolean aborts;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws ClusterException, ConfigException, InterruptedException {
+        if (finishes && aborts) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "--finish does not go with --abort");
+        }
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        LIBRARIES.forEach(logger -> logger.setLevel(Level.OFF));
+        Screen screen =
+                new Screen(spec.commandLine().getOut(), spec.commandLine().getErr());
+        try (Connection cluster =
+                new Connection(new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), endpoints.token(), null))) {
+            if (aborts) {
+                abort(new Target(cluster), screen);
+            } else {
+                migrate(source.peer(endpoints), new Target(cluster), screen);
+            }
+        } catch (CallException e) {
+            throw new ClusterException(String.valueOf(e.getMessage()));
+        }
+        return ExitCode.OK.code();
+    }
+
+    private static void abort(Target target, Screen screen) throws CallException, InterruptedException {
+        if (!target.status().hasSource()) {
+            screen.say("there is no migration, and nothing is changed");
+            return;
+        }
+        do {
+            target.step(Migration.ABORTED, MigrationRequest.newBuilder().setAbort(true));
+        } while (target.status().hasSource());
+        screen.say("the copy is deleted, and the cluster takes writes");
+    }
+
+    private void migrate(Peer from, Target target, Screen screen) throws CallException, InterruptedException {
+        try (Connection connection = new Connection(from)) {
+            Reads etcd = new Reads(connection);
+            LeaseCopy leases = new LeaseCopy(etcd, target);
+            try (Mirror mirror = new Mirror(etcd, target, leases, screen)) {
+                check(etcd, target, mirror);
+                if (from.login() != null && endpoints.token().isEmpty() && !finishes) {
+                    screen.warn("etcd has users, but until --finish whoever reaches the cluster can read the copy");
+                }
+                if (finishes) {
+                    finish(etcd, target, mirror, leases, screen);
+                } else {
+                    follow(etcd, mirror, leases, screen);
+                }
+            } catch (EndedException e) {
+                if (!e.isFinished) {
+                    throw CallException.refused("another command has aborted the migration");
+                }
+                screen.say("another command has finished the migration");
+            }
+        }
+    }
+
+    /** What is wrong now is most likely wrong on the command line, so nothing is tried again. */
+    private static void check(Reads etcd, Target target, Mirror mirror)
+            throws CallException, EndedException, InterruptedException {
+        etcd.page(ByteString.EMPTY, null, 0);
+        target.reads().revision();
+        if (etcd.clusterId() == target.reads().clusterId()) {
+            throw CallException.refused("--from and --endpoint name the same cluster");
+        }
+        mirror.check();
+    }
+
+    private static void follow(Reads etcd, Mirror mirror, LeaseCopy leases, Screen screen)
+            throws CallException, EndedException, InterruptedException {
+        Retries retries = new Retries(screen, null);
+        while (true) {
+            try {
+                mirror.step();
+                if (mirror.revision() > 0) {
+                    leases.copyAllIfDue();
+                    screen.following(mirror.revision(), etcd.newest());
+                }
+            } catch (CallException e) {
+                if (e.kind() == CallException.Kind.DENIED
+                        && String.valueOf(e.getMessage()).startsWith(Peer.TRIVET)) {
+                    throw CallException.refused(
+                            e.getMessage() + ". If --finish has turned authentication on, nothing more is to do");
+                }
+                retries.after(closed(e, mirror));
+            }
+        }
+    }
+
+    private void finish(Reads etcd, Target target, Mirror mirror, LeaseCopy leases, Screen screen)
+            throws CallException, EndedException, InterruptedException {
+        Quiet quiet = new Quiet(etcd, quietTime, target.status());
+        Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet);
+        try {
+            finish.run(skipsUsers ? AccountCopy.none("as --skip-users is given") : AccountCopy.read(etcd, temporary));
+        } catch (CallException e) {
+            throw finish.isSent()
+                    ? CallException.refused(e.getMessage() + ". The migration may be finished; trivet status tells")
+                    : closed(e, mirror);
+        }
+        screen.say("finished: the cluster takes writes, from revision " + (mirror.revision() + 1) + " on");
+        String write = quiet.firstWrite();
+        if (write != null) {
+            throw CallException.refused("a program has written to etcd since, and the cluster lacks that: " + write);
+        }
+    }
+
+    /** Adds what state a failure leaves. */
+    private static CallException closed(CallException failure, Mirror mirror) {
+        return failure.isFinal() && mirror.hasBegun()
+                ? CallException.refused(
+                        failure.getMessage() + ". The cluster takes no writes until migrate --finish or --abort")
+                : failure;
+    }
+}

@@ -1,0 +1,101 @@
+package io.trivet.server.cli.migrate;
+
+import io.grpc.Status;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.trivet.etcd.AuthenticateRequest;
+import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.cli.records.Text;
+import io.trivet.server.client.TlsAdvice;
+import io.trivet.server.tls.TlsProblem;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One side of a migration, as the command line names it.
+ *
+ * @param name for messages
+ * @param tls null for what the JVM has
+ * @param token empty for none
+ * @param login null for none
+ */
+record Peer(
+        String name,
+        List<URI> nodes,
+        @Nullable SSLContext tls,
+        String token,
+        @Nullable AuthenticateRequest login) {
+    static final String ETCD = "etcd";
+    static final String TRIVET = "the cluster";
+
+    /**
+     * What a call's failure means. Where a node is unavailable, the message is only its reason.
+     *
+     * @param hasAnswered whether a node has, so that the options for TLS are known to be right
+     */
+    CallException explain(Status status, URI node, boolean hasAnswered) {
+        String text = Text.line(String.valueOf(status.getDescription()).replace("etcdserver: ", ""));
+        if (isAboutToken(status) || status.getCode() == Status.Code.PERMISSION_DENIED) {
+            String help = name.equals(ETCD)
+                    ? "name a user who may read all keys with --from-user"
+                    : "name the token of an administrator with --token-file";
+            return new CallException(Kind.DENIED, name + " refuses: " + text + "; " + help);
+        }
+        Kind kind = switch (status.getCode()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL, UNKNOWN -> Kind.UNAVAILABLE;
+            case OUT_OF_RANGE -> text.contains("compacted") ? Kind.COMPACTED : Kind.UNAVAILABLE;
+            case RESOURCE_EXHAUSTED ->
+                text.contains("too many requests")
+                        ? Kind.UNAVAILABLE
+                        : text.contains("space") ? Kind.REFUSED : Kind.TOO_LARGE;
+            default -> text.contains("learner") ? Kind.UNAVAILABLE : Kind.REFUSED;
+        };
+        if (kind == Kind.UNAVAILABLE) {
+            return new CallException(kind, reason(status, text, node, hasAnswered));
+        } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return CallException.refused(node
+                    + (name.equals(ETCD) ? " does not speak etcd's API v3" : " is no node of Trivet 0.6 or later"));
+        }
+        return new CallException(kind, name + " refuses: " + text);
+    }
+
+    /** Whether a new login may help. */
+    static boolean isAboutToken(Status status) {
+        String text = String.valueOf(status.getDescription());
+        return status.getCode() == Status.Code.UNAUTHENTICATED
+                || text.contains("user name is empty")
+                || text.contains("auth store is old");
+    }
+
+    private String reason(Status status, String text, URI node, boolean hasAnswered) {
+        for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof NotSslRecordException) {
+                return TlsProblem.NO_TLS + "; write http:// in place of https://";
+            } else if (cause instanceof SSLException refused) {
+                return TlsAdvice.of(refused, name.equals(ETCD) ? "--from-" : "--");
+            } else if (cause instanceof UnknownHostException) {
+                return "its name is not known";
+            } else if (cause instanceof ConnectException) {
+                return String.valueOf(cause.getMessage())
+                        .replaceFirst(": .*", "")
+                        .toLowerCase(Locale.ROOT);
+            }
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no response in time";
+        } else if (status.getCause() == null && !text.contains("Network closed")) {
+            return text;
+        } else if (hasAnswered) {
+            return "it closed the connection";
+        }
+        return "it closed the connection; "
+                + (node.getScheme().equals("http")
+                        ? "if it speaks TLS, write https://"
+                        : "it may not speak TLS, or not accept the client certificate");
+    }
+}

@@ -1,0 +1,35 @@
+package io.trivet.server.cli.migrate;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a command goes on after a failure. */
+final class Retries {
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final Screen screen;
+    private final @Nullable Duration patience;
+    private boolean isFailing;
+    private long failingSince;
+
+    /** @param patience for how long all may fail; null for ever */
+    Retries(Screen screen, @Nullable Duration patience) {
+        this.screen = screen;
+        this.patience = patience;
+    }
+
+    void succeeded() {
+        isFailing = false;
+    }
+
+    /** Returns after a pause, or throws the failure. */
+    void after(CallException failure) throws CallException, InterruptedException {
+        failingSince = isFailing ? failingSince : System.nanoTime();
+        isFailing = true;
+        if (failure.isFinal() || (patience != null && System.nanoTime() - failingSince > patience.toNanos())) {
+            throw failure;
+        }
+        screen.warn(failure.getMessage() + "; trying again");
+        Thread.sleep(PAUSE.toMillis());
+    }
+}

@@ -1,0 +1,68 @@
+package io.trivet.server.cli.migrate;
+
+import io.trivet.server.client.Sizes;
+import java.io.PrintWriter;
+import java.util.concurrent.TimeUnit;
+
+/** What the operator sees: progress and results on standard output, trouble on standard error. */
+final class Screen {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private long dueAt = System.nanoTime() + PERIOD_NANOS;
+    private String lastProgress = "";
+    private String lastWarning = "";
+    private long copiedBytes;
+    private boolean hasCaughtUp;
+
+    Screen(PrintWriter out, PrintWriter err) {
+        this.out = out;
+        this.err = err;
+    }
+
+    void say(String line) {
+        out.println(line);
+        out.flush();
+    }
+
+    /** Not twice in a row. */
+    void warn(String line) {
+        if (!line.equals(lastWarning)) {
+            err.println("trivet: " + line);
+            err.flush();
+        }
+        lastWarning = line;
+        lastProgress = "";
+    }
+
+    void copying(Difference page) {
+        copiedBytes += page.records().stream()
+                .mapToLong(record -> record.getKey().size() + record.getValue().size())
+                .sum();
+        progress("copying: " + Sizes.format(copiedBytes) + " so far, " + page.keysLeft() + " keys to go");
+    }
+
+    void comparing(Difference page) {
+        progress("comparing: " + page.keysLeft() + " keys to go");
+    }
+
+    /** @param newest etcd's revision */
+    void following(long revision, long newest) {
+        if (revision >= newest && !hasCaughtUp) {
+            hasCaughtUp = true;
+            say("all records are copied. Stop the programs that write to etcd, then run this command with --finish");
+            dueAt = System.nanoTime();
+        }
+        progress("following: revision " + revision + ", lag " + Math.max(0, newest - revision) + " revisions");
+    }
+
+    private void progress(String line) {
+        if (System.nanoTime() - dueAt >= 0 && !line.equals(lastProgress)) {
+            say(line);
+            dueAt = System.nanoTime() + PERIOD_NANOS;
+            lastProgress = line;
+            lastWarning = "";
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.trivet.server.cli.migrate;
+
+import io.trivet.etcd.AuthenticateRequest;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** How to reach etcd. What is not given comes from the environment variables of etcdctl. */
+final class SourceOptions {
+    private static final int MAX_PASSWORD_BYTES = 4096;
+
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            split = ",",
+            description = "members of etcd, such as https://10.0.0.1:2379")
+    private List<String> urls = List.of();
+
+    @Option(
+            names = "--from-ca",
+            paramLabel = "FILE",
+            defaultValue = "${env:ETCDCTL_CACERT}",
+            description = "the CA of etcd, in PEM; or ETCDCTL_CACERT, or else --ca")
+    private @Nullable Path authorities;
+
+    @Option(
+            names = "--from-cert",
+            paramLabel = "FILE",
+            defaultValue = "${env:ETCDCTL_CERT}",
+            description = "your certificate for etcd; or ETCDCTL_CERT, or else --cert")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--from-key",
+            paramLabel = "FILE",
+            defaultValue = "${env:ETCDCTL_KEY}",
+            description = "the private key of that certificate; or ETCDCTL_KEY, or else --key")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--from-user",
+            paramLabel = "NAME",
+            defaultValue = "${env:ETCDCTL_USER}",
+            description = "a user of etcd with the role root, or NAME:PASSWORD; or ETCDCTL_USER")
+    private @Nullable String user;
+
+    @Option(
+            names = "--from-password-file",
+            paramLabel = "FILE",
+            description = "the file that has its password; or else ETCDCTL_PASSWORD")
+    private @Nullable Path passwordFile;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    /** @param cluster its files serve where none is named for etcd */
+    Peer peer(Endpoints cluster) {
+        Path trusted = Endpoints.given(authorities);
+        Path own = Endpoints.given(certificate);
+        Path ownKey = Endpoints.given(key);
+        if ((own == null) != (ownKey == null)) {
+            throw wrong("--from-cert and --from-key go together");
+        }
+        boolean hasFiles = trusted != null || own != null;
+        List<URI> nodes = urls.stream()
+                .filter(url -> !url.isBlank())
+                .map(url -> parse(url.strip(), hasFiles))
+                .toList();
+        if (nodes.isEmpty()) {
+            throw wrong("name the members of etcd with --from");
+        }
+        return new Peer(Peer.ETCD, nodes, cluster.tls(trusted, own, ownKey), "", login());
+    }
+
+    /** As for etcdctl, files for TLS turn it on where no scheme is given. */
+    private URI parse(String url, boolean hasFiles) {
+        try {
+            URI node = Endpoints.parse(hasFiles && !url.contains("://") ? "https://" + url : url);
+            if (node.getHost() != null) {
+                return node;
+            }
+        } catch (IllegalArgumentException e) {
+            // The message below has the port of etcd.
+        }
+        throw wrong("--from has '" + url + "': a member is written like https://10.0.0.1:2379");
+    }
+
+    private @Nullable AuthenticateRequest login() {
+        if (user == null || user.isEmpty()) {
+            if (passwordFile != null) {
+                throw wrong("--from-password-file goes with --from-user");
+            }
+            return null;
+        }
+        String password = passwordFile != null ? read(passwordFile) : System.getenv("ETCDCTL_PASSWORD");
+        String[] parts = password == null ? user.split(":", 2) : new String[] {user, password};
+        if (parts.length < 2) {
+            throw wrong("--from-user needs --from-password-file, or ETCDCTL_PASSWORD");
+        }
+        return AuthenticateRequest.newBuilder()
+                .setName(parts[0])
+                .setPassword(parts[1])
+                .build();
+    }
+
+    /** Its first line. Blanks may be part of a password. */
+    private String read(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_PASSWORD_BYTES);
+            boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
+            String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+        } catch (IOException e) {
+            throw wrong("cannot read the password in " + file + ": " + Disk.reason(e));
+        }
+    }
+
+    private CommandLine.ParameterException wrong(String message) {
+        return new CommandLine.ParameterException(spec.commandLine(), message);
+    }
+}

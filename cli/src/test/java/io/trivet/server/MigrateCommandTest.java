@@ -1,0 +1,239 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.WatchCreateRequest;
+import io.trivet.etcd.WatchRequest;
+import io.trivet.etcd.WatchResponse;
+import io.trivet.server.cli.Main;
+import io.trivet.statemachine.command.Level;
+import io.trivet.testing.FreePorts;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code trivet migrate} and the files of etcd, with another node in the place of etcd. MigrateIT has a real one. */
+@Tag("gate")
+class MigrateCommandTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ALL = "{'key':'AA==','range_end':'AA=='}";
+
+    @TempDir
+    private Path folder;
+
+    private TestNode etcd;
+    private TestNode node;
+
+    private record Run(int code, String out, String err) {}
+
+    @BeforeEach
+    void start() throws Exception {
+        etcd = new TestNode(folder.resolve("etcd"), "cluster_id=old");
+        node = new TestNode(folder.resolve("node"), "limits.max_value=64KiB");
+        etcd.awaitLevel(Level.NEWEST);
+        node.awaitLevel(Level.NEWEST);
+        for (int i = 0; i < 40; i++) {
+            etcd.send("PUT", "/v1/kv/" + i % 30, "value " + i);
+        }
+        call(etcd, "lease/grant", "{'ID':7,'TTL':600}");
+        call(etcd, "kv/put", "{'key':'bG9jaw==','lease':7}");
+    }
+
+    @AfterEach
+    void stop() {
+        etcd.close();
+        node.close();
+    }
+
+    private static JsonNode call(TestNode node, String path, String body, String... headers) throws IOException {
+        HttpResponse<String> response = node.send("POST", "/v3/" + path, body.replace('\'', '"'), headers);
+        assertEquals(200, response.statusCode(), response.body());
+        return JSON.readTree(response.body());
+    }
+
+    private static String content(TestNode node) throws IOException {
+        JsonNode all = call(node, "kv/range", ALL);
+        return all.at("/header/revision") + " " + all.path("kvs");
+    }
+
+    private static Run run(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int code = Main.run(new PrintWriter(out), new PrintWriter(err), arguments);
+        return new Run(code, out.toString(), err.toString());
+    }
+
+    private Run migrate(String... options) {
+        return run(Stream.concat(
+                        Stream.of("migrate", "--from=127.0.0.1:" + etcd.port(), "--endpoint=127.0.0.1:" + node.port()),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private Run finish(String... options) {
+        return migrate(Stream.concat(Stream.of("--finish", "--quiet-for=1s"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private static void requireRefusal(String words, Run run) {
+        assertEquals(9, run.code, run::toString);
+        assertTrue(run.err.contains(words) && run.err.lines().count() == 1, run::toString);
+    }
+
+    private void awaitEqual() throws Exception {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (!content(etcd).equals(content(node))) {
+            assertTrue(System.nanoTime() < end, "the copy does not follow");
+            Thread.sleep(50);
+        }
+    }
+
+    @Test
+    void when_aMigrationIsFollowedAndFinished_then_theClusterGoesOnWhereEtcdWas() throws Exception {
+        CompletableFuture<Run> following =
+                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        awaitEqual();
+        etcd.send("DELETE", "/v1/kv?prefix=1", null);
+        node.crashAndRestart();
+        node.awaitReady();
+        etcd.send("PUT", "/v1/kv/2", "later");
+        awaitEqual();
+        HttpResponse<String> refused = node.send("PUT", "/v1/kv/2", "x");
+        assertTrue(refused.statusCode() == 503 && refused.body().contains("\"migrating\""), refused.body());
+
+        Run finished = finish();
+        assertEquals(0, finished.code, finished::toString);
+        assertEquals(0, following.get(1, TimeUnit.MINUTES).code);
+        assertEquals(content(etcd), content(node));
+        assertTrue(call(node, "lease/timetolive", "{'ID':7}").path("TTL").asLong() > 400);
+        assertEquals(
+                etcd.send("PUT", "/v1/kv/2", "x").headers().firstValue("Kv-Revision"),
+                node.send("PUT", "/v1/kv/2", "x").headers().firstValue("Kv-Revision"));
+        requireRefusal("the cluster has records", finish());
+    }
+
+    @Test
+    void when_programsStillWrite_then_itRefusesAndChangesNothing() throws Exception {
+        CompletableFuture<Run> finishing = CompletableFuture.supplyAsync(
+                () -> migrate("--finish", "--quiet-for=60s"), task -> new Thread(task).start());
+        while (!finishing.isDone()) {
+            etcd.send("PUT", "/v1/kv/busy", "x");
+        }
+        requireRefusal("programs still write to etcd: the key 'busy' has changed", finishing.get());
+        assertEquals(201, node.send("PUT", "/v1/kv/own", "x").statusCode());
+    }
+
+    @Test
+    void when_aValueIsAboveTheLimit_then_itsKeyIsNamedAndTheClusterStaysClosed() throws Exception {
+        etcd.send("PUT", "/v1/kv/large", "x".repeat(70_000));
+        requireRefusal("the value of the key 'large' has 70000 bytes, and limits.max_value allows 65536", finish());
+        assertEquals(503, node.send("PUT", "/v1/kv/own", "x").statusCode());
+
+        assertEquals(0, migrate("--abort").code);
+        assertTrue(call(node, "kv/range", ALL).path("kvs").isEmpty());
+        etcd.send("DELETE", "/v1/kv/large", null);
+        Run finished = finish();
+        assertEquals(0, finished.code, finished::toString);
+        assertEquals(content(etcd), content(node));
+    }
+
+    @Test
+    void when_theCommandLineNamesTheWrongSide_then_oneSentenceSaysSo() throws Exception {
+        String own = "127.0.0.1:" + node.port();
+        requireRefusal("name the same cluster", run("migrate", "--from", own, "--endpoint", own));
+        requireRefusal(
+                "etcd is unavailable: http://127.0.0.1:",
+                run("migrate", "--from", "127.0.0.1:" + FreePorts.some(1).get(0), "--endpoint", own));
+        assertEquals(2, run("migrate", "--endpoint", own).code);
+        for (int i = 0; i < 30; i++) {
+            node.send("PUT", "/v1/kv/own", "x");
+            node.send("DELETE", "/v1/kv/own", null);
+        }
+        requireRefusal("revisions never go back", finish());
+    }
+
+    @Test
+    void when_etcdHasUsers_then_theyComeWithTheirPasswords() throws Exception {
+        call(etcd, "auth/user/add", "{'name':'root','password':'pässword'}");
+        call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");
+        call(etcd, "auth/enable", "{}");
+        requireRefusal("--from-user", finish());
+        Path password = Files.writeString(folder.resolve("password"), "\uFEFFpässword\r\n");
+        Run finished = finish("--from-user=root", "--from-password-file=" + password);
+        assertEquals(0, finished.code, finished::toString);
+
+        assertEquals(401, node.send("GET", "/v1/kv/2", null).statusCode());
+        assertEquals(
+                400,
+                node.send("POST", "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"wrong\"}")
+                        .statusCode());
+        String token = call(node, "auth/authenticate", "{'name':'root','password':'pässword'}")
+                .path("token")
+                .asText();
+        node.crashAndRestart();
+        node.awaitReady();
+        assertEquals(
+                31,
+                call(node, "kv/range", ALL, "Authorization", token)
+                        .path("count")
+                        .asInt());
+    }
+
+    @Test
+    void when_aSnapshotOfEtcdIsRestored_then_itsRecordsAreThereAndAWatchBeginsAtOnce() throws Exception {
+        Path file = folder.resolve("snapshot.db");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (String line : etcd.send("POST", "/v3/maintenance/snapshot", "{}")
+                    .body()
+                    .lines()
+                    .toList()) {
+                out.write(JSON.readTree(line).at("/result/blob").binaryValue());
+            }
+        }
+        assertEquals(
+                31,
+                JSON.readTree(run("snapshot", "inspect", "--json", file.toString()).out)
+                        .path("keys")
+                        .asInt());
+        assertEquals(0, run("snapshot", "verify", file.toString()).code);
+        node.close();
+        Run restored =
+                run("restore", file.toString(), "--config", node.configFile().toString(), "--move-aside");
+        assertEquals(0, restored.code, restored::toString);
+        node.start();
+        node.awaitReady();
+
+        JsonNode all = call(node, "kv/range", ALL);
+        assertEquals(call(etcd, "kv/range", ALL).path("kvs"), all.path("kvs"));
+        try (RawGrpc grpc = new RawGrpc(node.port())) {
+            int watch = grpc.begin(RawGrpc.WATCH);
+            grpc.send(
+                    watch,
+                    WatchRequest.newBuilder()
+                            .setCreateRequest(WatchCreateRequest.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8("2"))
+                                    .setStartRevision(all.at("/header/revision").asLong()))
+                            .build());
+            assertTrue(WatchResponse.parseFrom(grpc.next(watch).message()).getCreated());
+            node.send("PUT", "/v1/kv/2", "new");
+            WatchResponse next = WatchResponse.parseFrom(grpc.next(watch).message());
+            assertEquals(1, next.getEventsCount(), next::toString);
+        }
+    }
+}
