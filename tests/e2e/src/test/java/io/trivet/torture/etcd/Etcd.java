@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A real etcd with one member. Closing it kills it. */
-record Etcd(URI address, Process process) implements AutoCloseable {
+record Etcd(URI address, Process process, ProcessBuilder launch) implements AutoCloseable {
     /** A busy machine needs longer than the 2 s that etcdctl gives a login, and the 5 s that it gives a command. */
     private static final List<String> ETCDCTL = List.of("etcdctl", "--dial-timeout=60s", "--command-timeout=60s");
 
@@ -38,16 +39,37 @@ record Etcd(URI address, Process process) implements AutoCloseable {
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=default=" + peer);
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("etcd.log").toFile())
-                .start();
-        Etcd etcd = new Etcd(URI.create(client), process);
-        Poll.until(
-                "etcd serves",
-                Clusters.PATIENCE,
-                () -> run(etcd.address(), "endpoint", "health").exitCode() == 0);
+        return start(
+                URI.create(client),
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                                folder.resolve("etcd.log").toFile())));
+    }
+
+    /** Starts it again, after {@link #kill9}. */
+    Etcd again() throws IOException {
+        return start(address, launch);
+    }
+
+    private static Etcd start(URI address, ProcessBuilder launch) throws IOException {
+        Etcd etcd = new Etcd(address, launch.start(), launch);
+        Poll.until("etcd serves", Clusters.PATIENCE, () -> isHealthy(address));
         return etcd;
+    }
+
+    /** Needs no user. */
+    private static boolean isHealthy(URI address) {
+        return Tool.run(Clusters.PATIENCE, Map.of(), List.of("curl", "-sf", address + "/health"))
+                        .exitCode()
+                == 0;
+    }
+
+    /** The revision and all records, with their revisions, versions and leases. */
+    static String content(URI address, String... options) {
+        String[] command = Stream.concat(Stream.of("get", "--prefix", "", "-w", "json"), Stream.of(options))
+                .toArray(String[]::new);
+        return etcdctl(address, command).replaceAll("\"(cluster_id|member_id|raft_term)\":[0-9]+,?", "");
     }
 
     /** Runs a command of etcdctl on any server that speaks etcd's API, and returns what it prints. */

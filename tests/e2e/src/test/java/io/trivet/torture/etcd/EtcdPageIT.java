@@ -1,28 +1,37 @@
 package io.trivet.torture.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import io.trivet.torture.it.Page;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of docs/etcd.md. */
 @Tag("release:etcd-clients")
 class EtcdPageIT {
     private static final String PAGE = "docs/etcd.md";
-    private static final String WRITES =
-            "for i in {1..20}; do etcdctl --endpoints=\"$OLD\" put live/$i \"$(date)\" > /dev/null; done\n";
+    private static final String ROOT = "--user=root:secret";
+    private static final String ANN = "--user=ann:annas";
 
     @BeforeEach
     void requireEtcd() {
@@ -58,26 +67,118 @@ class EtcdPageIT {
     }
 
     @Test
-    void when_recordsMoveFromEtcdAndBack_then_noneIsLost(@TempDir Path folder) throws IOException {
+    void when_recordsMoveFromEtcdAndBack_then_theyKeepRevisionsLeasesAndUsers(@TempDir Path folder) throws IOException {
         try (Etcd etcd = Etcd.start(folder);
                 LocalCluster cluster =
-                        Clusters.start(ClusterSpec.of("etcd-mirror", 3).steady())) {
+                        Clusters.start(ClusterSpec.of("etcd-move", 3).steady())) {
             URI node = cluster.nodes().get(0).http();
-            for (int i = 0; i < 30; i++) {
-                Etcd.etcdctl(etcd.address(), "put", "shop/" + i, "etcd " + i);
-            }
-            mirror(etcd.address(), node);
-            assertEquals(records(etcd.address()), records(node));
+            fill(etcd.address());
+            finish(etcd.address(), node, "root:secret");
+            assertEquals(Etcd.content(etcd.address(), ROOT), Etcd.content(node, ROOT));
+            Etcd.etcdctl(node, "put", "shop/7", "trivet", ANN);
+            Etcd.etcdctl(node, "user", "add", "bob:made-here", ROOT);
+            Etcd.etcdctl(node, "user", "grant-role", "bob", "shop", ROOT);
+            Etcd.etcdctl(node, "del", "shop/8", ANN);
 
-            Etcd.etcdctl(node, "put", "shop/7", "trivet");
-            Etcd.etcdctl(node, "put", "shop/new", "trivet");
-            mirror(node, etcd.address());
-            assertEquals(records(node), records(etcd.address()));
+            Path back = Files.createDirectory(folder.resolve("back"));
+            Page.section(PAGE, "Back to etcd")
+                    .replace("etcdutl", "etcdctl") // which etcd 3.4 does not have
+                    .replace("/var/lib/etcd-new", back + "/etcd")
+                    .replace("trivet.db", back + "/trivet.db")
+                    .run(
+                            0,
+                            Map.of(
+                                    "NODE",
+                                    node.toString(),
+                                    "ETCDCTL_API",
+                                    "3",
+                                    "ETCDCTL_USER",
+                                    "root:secret",
+                                    "ETCDCTL_DIAL_TIMEOUT",
+                                    "60s"),
+                            Clusters.PATIENCE);
+            try (Etcd restored = Etcd.start(back)) {
+                assertEquals(Etcd.content(node, ROOT), Etcd.content(restored.address(), ROOT));
+                requireUsersAndLease(restored.address());
+                Etcd.etcdctl(restored.address(), "put", "shop/bob", "x", "--user=bob:made-here");
+            }
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot.db", "etcd/member/snap/db"})
+    void when_etcdIsGone_then_itsFileIsRestored(String name, @TempDir Path folder) throws IOException {
+        String content;
+        try (Etcd etcd = Etcd.start(folder)) {
+            fill(etcd.address());
+            Etcd.etcdctl(
+                    etcd.address(),
+                    "snapshot",
+                    "save",
+                    folder.resolve("snapshot.db").toString(),
+                    ROOT); // commits the member's file too
+            content = Etcd.content(etcd.address(), ROOT);
+        }
+        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("etcd-gone", 3))) {
+            cluster.nodes().forEach(NodeProcess::kill9);
+            for (NodeProcess node : cluster.nodes()) {
+                Tool.project(
+                                Clusters.PATIENCE,
+                                "bin/restore",
+                                folder.resolve(name).toString(),
+                                "--config",
+                                node.config().toString(),
+                                "--move-aside",
+                                "--bump-revision=0")
+                        .checked();
+            }
+            Clusters.revive(cluster);
+            URI node = cluster.nodes().get(2).http();
+            assertEquals(content, Etcd.content(node, ROOT));
+            requireUsersAndLease(node);
+        }
+    }
+
+    /** A history that is partly compacted, a lease, and users. */
+    private static void fill(URI etcd) {
+        for (int i = 0; i < 20; i++) {
+            Etcd.etcdctl(etcd, "put", "shop/" + i % 12, "etcd " + i + "x".repeat(500 * i));
+        }
+        Etcd.etcdctl(etcd, "del", "shop/1");
+        Etcd.etcdctl(etcd, "compaction", "--physical", "16");
+        Etcd.etcdctl(
+                etcd,
+                "put",
+                "shop/lock",
+                "",
+                "--lease=" + Etcd.etcdctl(etcd, "lease", "grant", "3600").split(" ", -1)[1]);
+        for (String command : List.of(
+                "user add root:secret",
+                "user add ann:annas",
+                "role add shop",
+                "role grant-permission shop readwrite --prefix shop/",
+                "user grant-role ann shop",
+                "auth enable")) {
+            Etcd.etcdctl(etcd, command.split(" ", -1));
+        }
+    }
+
+    private static void requireUsersAndLease(URI address) {
+        Etcd.etcdctl(address, "put", "shop/ann", "x", ANN);
+        assertThrows(IllegalStateException.class, () -> Etcd.etcdctl(address, "put", "other", "x", ANN));
+        assertThrows(IllegalStateException.class, () -> Etcd.etcdctl(address, "get", "shop/ann"));
+        Etcd.etcdctl(
+                address,
+                "lease",
+                "revoke",
+                Etcd.etcdctl(address, "lease", "list", ROOT).lines().toList().get(1),
+                ROOT);
+        assertEquals("", Etcd.etcdctl(address, "get", "shop/lock", ROOT));
+    }
+
+    /** The steps that the page has for Patroni. */
     @Test
-    void when_patroniMovesFromEtcd_then_postgresqlRunsOn(@TempDir Path folder) throws IOException {
+    void when_patroniMovesFromEtcd_then_itKeepsItsLeaderLock(@TempDir Path folder) throws IOException {
         assumeTrue(Postgres.missing().isEmpty(), () -> Postgres.missing().orElseThrow());
         try (Etcd etcd = Etcd.start(folder);
                 LocalCluster cluster = Clusters.start(ClusterSpec.of("patroni-moves", 1));
@@ -85,37 +186,36 @@ class EtcdPageIT {
             URI node = cluster.nodes().get(0).http();
             Postgres leader = pair.leader();
             String life = leader.life();
-            move(pair, etcd.address(), node);
+            String lock = lock(etcd.address());
+
+            leader.patronictl("pause", "--wait");
+            pair.servers().forEach(Postgres::stopPatroni);
+            finish(etcd.address(), node, "");
             etcd.kill9();
+            for (Postgres server : pair.servers()) {
+                server.configure(ClientAccess.open(node));
+                server.start();
+            }
+            pair.awaitContact();
+            leader.patronictl("resume", "--wait");
+            pair.awaitContact();
+
             pair.order();
             assertEquals(life, leader.life(), pair::logs);
+            assertEquals(lock, lock(node), pair::logs);
         }
     }
 
-    /** The steps that the page has for Patroni. */
-    private static void move(PostgresPair pair, URI from, URI to) throws IOException {
-        pair.leader().patronictl("pause", "--wait");
-        mirror(from, to);
-        for (Postgres server : pair.servers()) {
-            server.configure(ClientAccess.open(to));
-            server.restartPatroni();
-        }
-        pair.awaitContact();
-        pair.leader().patronictl("resume", "--wait");
-        pair.awaitContact();
+    /** Its key, when it was taken, and by whom. */
+    private static String lock(URI address) {
+        Matcher lock = Pattern.compile("\"Key\" : \"/service/[^/]+/leader\"\n(.*)\n.*\n.*\n(.*)")
+                .matcher(Etcd.etcdctl(address, "get", "--prefix", "/service/", "-w", "fields"));
+        assertTrue(lock.find());
+        return lock.group(1) + lock.group(2);
     }
 
-    /** Runs the page's commands, and writes to the old cluster while the mirror runs. */
-    private static void mirror(URI from, URI to) {
-        Map<String, String> variables =
-                Map.of("OLD", from.getAuthority(), "NEW", to.getAuthority(), "ETCDCTL_API", "3");
+    private static void finish(URI from, URI to, String user) {
         Page.section(PAGE, "Move from etcd")
-                .asScript()
-                .replace("last=", WRITES + "last=")
-                .run(0, variables, Clusters.PATIENCE);
-    }
-
-    private static String records(URI address) {
-        return Etcd.etcdctl(address, "get", "--prefix", "");
+                .run(1, Map.of("OLD", from.toString(), "NEW", to.toString(), "ETCDCTL_USER", user), Clusters.PATIENCE);
     }
 }

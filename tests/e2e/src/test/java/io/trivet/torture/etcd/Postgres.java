@@ -156,13 +156,12 @@ final class Postgres {
         }
     }
 
-    /** Restarts Patroni. While the cluster is paused, PostgreSQL runs on. */
-    void restartPatroni() {
+    /** While the cluster is paused, PostgreSQL runs on. */
+    void stopPatroni() {
         patroni.ifPresent(process -> {
             process.destroy();
             process.onExit().join();
         });
-        start();
     }
 
     /** Runs a command of patronictl. */

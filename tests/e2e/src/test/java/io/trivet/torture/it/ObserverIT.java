@@ -8,7 +8,9 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.Tool;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +29,7 @@ class ObserverIT {
             for (int i = 1; i <= WRITES; i++) {
                 assertTrue(voter.client().put("k", "v" + i, WriteOptions.PLAIN).ok());
             }
+            assertTrue(isLearner(observers.get(0)) && !isLearner(voter));
             observers.forEach(NodeProcess::kill9);
             Clusters.revive(cluster);
             for (NodeProcess observer : observers) {
@@ -52,5 +55,17 @@ class ObserverIT {
                             .ok());
             voter.resume();
         }
+    }
+
+    /** As {@code etcdctl endpoint status} shows it. */
+    private static boolean isLearner(NodeProcess node) {
+        assertTrue(node.client().get("k") instanceof Reply.Answered);
+        List<String> status = List.of(
+                "curl",
+                "-sSf",
+                "-d",
+                "{}",
+                node.http().resolve("/v3/maintenance/status").toString());
+        return Tool.run(Clusters.PATIENCE, Map.of(), status).checked().output().contains("\"isLearner\":true");
     }
 }
