@@ -125,7 +125,30 @@ class MigrateCommandTest {
         assertEquals(
                 etcd.send("PUT", "/v1/kv/2", "x").headers().firstValue("Kv-Revision"),
                 node.send("PUT", "/v1/kv/2", "x").headers().firstValue("Kv-Revision"));
-        requireRefusal("the cluster has records", finish());
+        requireRefusal("a migration into it was finished at revision", finish());
+    }
+
+    @Test
+    void when_anotherCommandAborts_then_theFirstDoesNotTakeThatForAFinish() throws Exception {
+        CompletableFuture<Run> following =
+                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        awaitEqual();
+        assertEquals(0, migrate("--abort").code);
+        assertEquals(201, node.send("PUT", "/v1/kv/own", "x").statusCode());
+        Run ended = following.get(1, TimeUnit.MINUTES);
+        assertTrue(ended.code == 9 && ended.err.contains("aborted"), ended::toString);
+    }
+
+    @Test
+    void when_aUserOfEtcdHasOnlyACertificate_then_itIsNotLockedOut() throws Exception {
+        call(etcd, "auth/user/add", "{'name':'root','password':'r'}");
+        call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");
+        call(etcd, "auth/user/add", "{'name':'api','options':{'no_password':true}}");
+        call(etcd, "auth/enable", "{}");
+        requireRefusal("user api has only a certificate", finish("--from-user=root:r"));
+        Run finished = finish("--from-user=root:r", "--skip-users");
+        assertTrue(
+                finished.code == 0 && finished.out.contains("users and roles do not come along"), finished::toString);
     }
 
     @Test
@@ -142,8 +165,13 @@ class MigrateCommandTest {
     @Test
     void when_aValueIsAboveTheLimit_then_itsKeyIsNamedAndTheClusterStaysClosed() throws Exception {
         etcd.send("PUT", "/v1/kv/large", "x".repeat(70_000));
+        for (int i = 0; i < 3; i++) { // so the copy meets it, and is not whole
+            etcd.send("PUT", "/v1/kv/2", "later");
+        }
         requireRefusal("the value of the key 'large' has 70000 bytes, and limits.max_value allows 65536", finish());
         assertEquals(503, node.send("PUT", "/v1/kv/own", "x").statusCode());
+
+        assertEquals(503, node.send("GET", "/v1/snapshot", null).statusCode());
 
         assertEquals(0, migrate("--abort").code);
         assertTrue(call(node, "kv/range", ALL).path("kvs").isEmpty());
@@ -175,6 +203,9 @@ class MigrateCommandTest {
         call(etcd, "auth/enable", "{}");
         requireRefusal("--from-user", finish());
         Path password = Files.writeString(folder.resolve("password"), "\uFEFFpässword\r\n");
+        call(node, "auth/user/add", "{'name':'eve','password':'e'}");
+        requireRefusal("the cluster has users or roles of its own", finish("--from-user=root:pässword"));
+        call(node, "auth/user/delete", "{'name':'eve'}");
         Run finished = finish("--from-user=root", "--from-password-file=" + password);
         assertEquals(0, finished.code, finished::toString);
 

@@ -2,7 +2,6 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.accounts.Accounts;
-import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.MigrationStep;
@@ -49,6 +48,7 @@ final class Migrating {
     private final Leases leases;
     private final @Nullable Migration before;
     private long longValues;
+    private long changedBytes;
     private boolean replacesRecords;
 
     Migrating(Database database, ApplyBatch pending, @Nullable Migration before) {
@@ -105,6 +105,7 @@ final class Migrating {
             return Reason.MIGRATION_ELSEWHERE;
         }
         Meta.forgetHistory(database, batch, pending.state());
+        Migration.putFinished(batch, 0);
         moveTo(source, new Position(revision, FIRST_KEY));
         return null;
     }
@@ -201,14 +202,13 @@ final class Migrating {
             return Reason.MIGRATION_ELSEWHERE;
         }
         Map<ByteBuffer, KeyDraft> drafts = new LinkedHashMap<>();
-        long bytes = pending.bytes();
         for (CopiedRecord change : changes) {
             KeyDraft draft = draft(change, 0, pending.now());
             draft.recreated = change.version() == 1 && draft.before != null;
-            bytes += draft.key.length + RecordCodec.wholeBytes(draft.before);
+            changedBytes += draft.key.length + RecordCodec.wholeBytes(draft.before);
             if (drafts.put(ByteBuffer.wrap(draft.key), draft) != null || !follows(change, draft.before)) {
                 return Reason.MIGRATION_DIFFERS;
-            } else if (drafts.size() > TransactionRun.MAX_CHANGES || bytes > TransactionRun.MAX_CHANGED_BYTES) {
+            } else if (drafts.size() > TransactionRun.MAX_CHANGES || changedBytes > TransactionRun.MAX_CHANGED_BYTES) {
                 return Reason.TOO_LARGE;
             }
         }
@@ -253,19 +253,16 @@ final class Migrating {
             return Reason.MIGRATION_ELSEWHERE;
         }
         Accounts own = pending.tokens().all();
-        AccountChanges changes = new AccountChanges(pending);
-        for (AccountChange change : finish.accounts()) {
-            if (!own.hasNameOf(change) && !locksOut(change) && !changes.change(change, index)) {
-                return Reason.TOO_MANY_TOKENS;
-            }
+        if (!finish.accounts().isEmpty() && own.hasUsersOrRoles()) {
+            return Reason.MIGRATION_DIFFERS;
+        } else if (!pending.tokens().hasRoomFor(finish.accounts())) {
+            return Reason.TOO_MANY_TOKENS;
         }
+        AccountChanges changes = new AccountChanges(pending);
+        finish.accounts().forEach(change -> changes.change(change, index));
         Migration.put(batch, null);
+        Migration.putFinished(batch, finish.revision());
         return null;
-    }
-
-    /** Whether it would turn authentication on without an administrator. */
-    private boolean locksOut(AccountChange change) {
-        return change instanceof AccountChange.Enable && !pending.tokens().all().hasRoot();
     }
 
     private @Nullable Reason abort() {

@@ -133,6 +133,11 @@ public final class StoreView {
         return Migration.of(view);
     }
 
+    /** See {@link Migration#finishedAt}. */
+    public long migratedAt() {
+        return Migration.finishedAt(view);
+    }
+
     /**
      * How far one compaction may go so that it does not take long, whatever its revisions have changed.
      *

@@ -3,10 +3,14 @@ package io.trivet.statemachine;
 import static io.trivet.statemachine.TestLog.key;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
+import io.trivet.statemachine.checkpoint.RestoredStore;
+import io.trivet.statemachine.command.AccountChange;
+import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Entry;
@@ -33,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,6 +184,35 @@ class MigrationTest {
         refused(Reason.MIGRATION_ELSEWHERE, new Begin(60));
         refused(Reason.MIGRATION_ELSEWHERE, new Abort());
         assertEquals(3, store.keys());
+    }
+
+    @Test
+    void when_theUsersOfEtcdCannotCome_then_noneDoesAndTheStoreStaysClosed() {
+        copy();
+        List<AccountChange> users = IntStream.rangeClosed(0, 10_000)
+                .<AccountChange>mapToObj(
+                        i -> new AccountChange.PutUser("u" + i, "u" + i, key("hash"), new Login(FIRST, 0, List.of())))
+                .toList();
+        refused(Reason.TOO_MANY_TOKENS, new Finish(50, users));
+        assertFalse(store.accounts().hasUsersOrRoles());
+
+        apply(new Command.ChangeAccounts(store.accounts().revision(), users.get(0)));
+        refused(Reason.MIGRATION_DIFFERS, new Finish(50, List.of(users.get(1), new AccountChange.Enable(true))));
+        assertEquals(0, store.view(StoreView::migratedAt));
+        step(new Finish(50, List.of()));
+        assertEquals(50, store.view(StoreView::migratedAt));
+    }
+
+    @Test
+    void when_aWholeCopyIsRestored_then_itIsOpen() {
+        copy();
+        store.close();
+        RestoredStore.rebase(folder.resolve("store"), "test", 100, Rows.SMALL);
+        store = Store.open(folder.resolve("store"), "test", Rows.SMALL);
+        assertEquals(
+                151,
+                assertInstanceOf(Outcome.Written.class, apply(TestLog.put("a", "y")))
+                        .revision());
     }
 
     @Test

@@ -122,8 +122,7 @@ final class RestoreCommand implements Callable<Integer> {
                         etcd.summary().roles());
             }
             if (!etcd.hasDigest()) {
-                out.println(
-                        "the file has no digest, so damage within a value would not be noticed; it may lack etcd's last writes");
+                out.println("the file has no digest, so damage may go unnoticed; it may lack etcd's last writes");
             }
         } else if (result.tokens() > 0) {
             out.printf(

@@ -48,7 +48,9 @@ public sealed interface Failure {
         /** A member whose build may be too old for the request does not answer. */
         MEMBER_UNREACHABLE,
         /** This node cannot tell that its data is as fresh as the read demands. */
-        TOO_STALE
+        TOO_STALE,
+        /** A copy of etcd is not whole yet. It is never sent. */
+        MIGRATING
     }
 
     /**

@@ -75,6 +75,11 @@ final class Probes {
         routes.add(Route.read(HEALTH, Rule.OPEN, this::health).query(EXCLUDE + Parameters.REPEATED, SERIALIZABLE));
         liveness().forEach(check -> routes.add(probe(LIVE + "/" + check.name(), "alive", List.of(check))));
         readiness().forEach(check -> routes.add(probe(READY + "/" + check.name(), "ready", List.of(check))));
+        // No part of /readyz, as it is in etcd 3.6: an observer serves all calls.
+        routes.add(probe(
+                READY + "/non_learner",
+                "ready",
+                List.of(new Check("non_learner", () -> health(ClusterService::vote)))));
         return routes;
     }
 
@@ -117,11 +122,7 @@ final class Probes {
         } else if (cluster == null || !own.ok() || isExcluded(request, "NOSPACE")) {
             return CompletableFuture.completedFuture(json(own));
         }
-        return cluster.status()
-                .thenApply(status -> status.members().stream()
-                                .allMatch(member -> member.status().shortage().isEmpty())
-                        ? json(own)
-                        : json(new Health(false, "ALARM NOSPACE")));
+        return cluster.hasSpace().thenApply(has -> json(has ? own : new Health(false, "ALARM NOSPACE")));
     }
 
     private static Response json(Health health) {

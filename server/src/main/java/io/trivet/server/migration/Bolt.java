@@ -39,6 +39,12 @@ final class Bolt {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    /** All of one that {@link #buffer} has made. */
+    @SuppressWarnings("ByteBufferBackingArray")
+    static byte[] bytes(ByteBuffer buffer) {
+        return buffer.array();
+    }
+
     /** FNV-1a of a meta page. */
     static long checksum(ByteBuffer page) {
         long hash = 0xCBF29CE484222325L;

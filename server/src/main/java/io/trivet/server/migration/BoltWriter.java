@@ -100,7 +100,7 @@ final class BoltWriter {
                 .putLong(FREE_LIST)
                 .putLong(layout.pages())
                 .putLong(id);
-        return page.putLong(Bolt.checksum(page)).array();
+        return Bolt.bytes(page.putLong(Bolt.checksum(page)));
     }
 
     /** A B+tree, which is written from its leaves up. */
@@ -172,7 +172,7 @@ final class BoltWriter {
             page.put(data, row.key()).put(data + row.key().length, row.value().get());
             data += row.key().length + row.valueBytes();
         }
-        out.write(page.array());
+        out.write(Bolt.bytes(page));
         return id;
     }
 }

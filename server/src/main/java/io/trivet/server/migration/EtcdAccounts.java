@@ -1,7 +1,6 @@
 package io.trivet.server.migration;
 
 import com.google.protobuf.ByteString;
-import io.trivet.etcd.Permission.Type;
 import io.trivet.etcd.StoredAccounts;
 import io.trivet.etcd.StoredRole;
 import io.trivet.etcd.StoredUser;
@@ -32,7 +31,11 @@ public final class EtcdAccounts {
 
     private EtcdAccounts() {}
 
-    /** What makes them here. Equal accounts give equal changes, as each member restores a file by itself. */
+    /**
+     * What makes them here. Equal accounts give equal changes, as each member restores a file by itself.
+     *
+     * @throws IllegalArgumentException when they would lock all out
+     */
     public static List<AccountChange> changes(StoredAccounts accounts) {
         List<AccountChange> changes = new ArrayList<>();
         for (StoredRole role : accounts.getRolesList()) {
@@ -43,6 +46,12 @@ public final class EtcdAccounts {
         }
         accounts.getUsersList().forEach(user -> changes.add(change(user)));
         if (accounts.getEnabled()) {
+            if (accounts.getUsersList().stream()
+                    .noneMatch(user -> user.getName().toStringUtf8().equals(Role.ROOT)
+                            && user.getRolesList().contains(Role.ROOT))) {
+                throw new IllegalArgumentException(
+                        "authentication is on, but there is no user root with the role root");
+            }
             changes.add(new AccountChange.Enable(true));
         }
         return changes;
@@ -144,9 +153,9 @@ public final class EtcdAccounts {
         io.trivet.etcd.Permission.Builder message = io.trivet.etcd.Permission.newBuilder()
                 .setPermType(
                         switch (permission.access()) {
-                            case READ -> Type.READ;
-                            case WRITE_ONLY -> Type.WRITE;
-                            default -> Type.READWRITE;
+                            case READ -> io.trivet.etcd.Permission.Type.READ;
+                            case WRITE_ONLY -> io.trivet.etcd.Permission.Type.WRITE;
+                            default -> io.trivet.etcd.Permission.Type.READWRITE;
                         })
                 .setKey(ByteString.copyFrom(keys.start()));
         if (!keys.isKey()) {

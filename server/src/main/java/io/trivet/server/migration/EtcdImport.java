@@ -72,7 +72,11 @@ public final class EtcdImport {
             throw refusal();
         }
         copy(new Position(position.revision(), null));
-        step(new MigrationStep.Finish(position.revision(), EtcdAccounts.changes(file.accounts())));
+        try {
+            step(new MigrationStep.Finish(position.revision(), EtcdAccounts.changes(file.accounts())));
+        } catch (IllegalArgumentException e) {
+            throw EtcdFileException.damaged(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Their TTL restarts, as in etcd. */

@@ -81,6 +81,7 @@ public final class EtcdSnapshot {
         file.bucket("members_removed", none -> {});
         file.bucket(EtcdFile.META, bucket -> {
             byte[] revision = EtcdFile.revisionKey(Math.max(1, store.state().revision()), 0);
+            bucket.put(name("confState"), name("{\"auto_leave\":false}")); // etcd 3.6.0 to 3.6.4 tell the version by it
             bucket.put(name("consistent_index"), number(store.state().appliedIndex()));
             bucket.put(name(EtcdFile.COMPACTION_ENDED), revision);
             bucket.put(name(EtcdFile.COMPACTION_BEGUN), revision);

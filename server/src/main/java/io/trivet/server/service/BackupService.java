@@ -14,6 +14,7 @@ import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.storage.Migration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -113,13 +114,24 @@ public final class BackupService implements AutoCloseable {
         return failure instanceof RejectedExecutionException ? FailureException.stopping() : failure;
     }
 
+    private void requireWhole() {
+        Migration migration = store.migration();
+        if (migration != null && migration.nextKey() != null) {
+            empty();
+            throw FailureException.unavailable(
+                    Failure.Cause.MIGRATING, "there is no backup until all keys of etcd are copied");
+        }
+    }
+
     private Backup checkpoint(long begun, boolean isStale) {
         try {
             makeFolder();
             Path checkpoint = folder.resolve("checkpoint");
             Duration staleness = log.staleness();
             long applied = store.appliedIndex();
+            requireWhole();
             store.checkpoint(checkpoint);
+            requireWhole();
             CheckpointManifest manifest = CheckpointManifest.write(checkpoint, version, Instant.now(), digests);
             manifest.requireIndex(applied);
             return new Backup(

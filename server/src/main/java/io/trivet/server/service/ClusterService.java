@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,11 @@ public final class ClusterService {
     private final Takeovers takeovers;
     private final Executor workers;
     private final Store store;
+
+    /** Guarded by this. */
+    private @Nullable CompletableFuture<Boolean> space;
+
+    private long spaceAskedAt;
     private volatile boolean stopping;
 
     public ClusterService(
@@ -106,6 +112,22 @@ public final class ClusterService {
     /** The state of the cluster, from all members; takes half a second at most and never fails. */
     public CompletableFuture<ClusterStatus> status() {
         return onWorker(cluster.status());
+    }
+
+    /** Whether all members that answer have space, as of a second ago at most: probes need no token. Never fails. */
+    public synchronized CompletableFuture<Boolean> hasSpace() {
+        if (space == null || scheduler.nanoTime() - spaceAskedAt > TimeUnit.SECONDS.toNanos(1)) {
+            spaceAskedAt = scheduler.nanoTime();
+            space = status().thenApply(all -> all.members().stream()
+                    .allMatch(member -> member.status().shortage().isEmpty()));
+        }
+        return space;
+    }
+
+    /** Whether this node votes. */
+    public Health vote() {
+        boolean lacksVote = members().stream().anyMatch(member -> member.id().equals(nodeId()) && !hasVote(member));
+        return new Health(!lacksVote, lacksVote ? "this node is a learner" : "");
     }
 
     /** Makes a member the leader, and completes when the cluster has its new leader. */

@@ -206,6 +206,19 @@ class EtcdFileTest {
                 assertThrows(EtcdFileException.class, () -> read(file.array())).getMessage());
     }
 
+    @Test
+    void when_aPageSaysThatItHasFewerRows_then_theFileIsRefused() {
+        for (int page = 2; page < snapshot.length / 4096; page++) {
+            ByteBuffer file = ByteBuffer.wrap(Arrays.copyOf(snapshot, snapshot.length - EtcdFile.DIGEST_BYTES))
+                    .order(ByteOrder.LITTLE_ENDIAN);
+            short count = file.getShort(4096 * page + 10);
+            if (file.getLong(4096 * page) == page && count > 12) { // of the records
+                file.putShort(4096 * page + 10, (short) (count - 1));
+                assertThrows(EtcdFileException.class, () -> read(file.array()));
+            }
+        }
+    }
+
     private static long read(byte[] bytes) throws IOException {
         try (FileChannel channel = open(bytes)) {
             EtcdFile file = new EtcdFile(channel);

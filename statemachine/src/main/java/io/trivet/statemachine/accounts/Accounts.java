@@ -1,6 +1,5 @@
 package io.trivet.statemachine.accounts;
 
-import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
@@ -60,11 +59,8 @@ public record Accounts(
         return named.size() == 1 ? named.get(0) : null;
     }
 
-    /** Whether a change would make a user or a role whose name is taken. */
-    public boolean hasNameOf(AccountChange change) {
-        return (change instanceof AccountChange.PutUser put && user(put.name()) != null)
-                || (change instanceof AccountChange.PutRole role
-                        && roles.containsKey(role.role().name()));
+    public boolean hasUsersOrRoles() {
+        return !roles.isEmpty() || users().findAny().isPresent();
     }
 
     /** Whether the user root has the role root, as it must while authentication is on. */

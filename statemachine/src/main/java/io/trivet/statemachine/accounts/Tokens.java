@@ -1,5 +1,6 @@
 package io.trivet.statemachine.accounts;
 
+import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.ByteReader;
@@ -114,6 +115,21 @@ public final class Tokens {
     /** Whether a token is still as it was when a permission was checked. */
     public boolean isCurrent(TokenVersion decided, ClusterTime time) {
         return Accounts.isCurrent(tokens.get(decided.id()), roles, decided, time);
+    }
+
+    /** Whether there is room for all users and roles that some changes would add. */
+    public boolean hasRoomFor(List<AccountChange> changes) {
+        long count = tokens.size();
+        long total = bytes;
+        for (AccountChange change : changes) {
+            if (change instanceof AccountChange.PutUser put) {
+                count++;
+                total += new Token(put.id(), put.name(), put.hash(), put.login(), 1).bytes();
+            } else if (change instanceof AccountChange.PutRole put) {
+                total += bytes(put.role());
+            }
+        }
+        return count <= MAX_TOKENS && total <= MAX_BYTES;
     }
 
     /** Adds a token, or puts it in the place of the one with its id; returns whether there is room for it. */

@@ -8,6 +8,7 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.file.Path;
@@ -39,6 +40,9 @@ public final class RestoredStore {
                 Batch batch = database.batch()) {
             StoreState state = Meta.open(database);
             Meta.putState(batch, Rebase.into(database, batch, state, new Leases(database), Meta.level(database), bump));
+            if (!Migration.isCopying(database)) {
+                Migration.put(batch, null); // a whole copy is of use, even if etcd is gone
+            }
             Meta.transfer(batch, clusterId);
             database.write(batch);
             database.flush();

@@ -25,8 +25,10 @@ public sealed interface MigrationStep {
      * @param nextKey the first key that is not copied yet, empty for the first of all; null once all are
      */
     record Position(long revision, byte @Nullable [] nextKey) {
-        public Position {
+        public Position(long revision, byte @Nullable [] nextKey) {
             Valid.counters(revision);
+            this.revision = revision;
+            this.nextKey = nextKey;
         }
 
         public boolean isSameAs(Position other) {
@@ -169,7 +171,7 @@ public sealed interface MigrationStep {
      * Opens the store for clients' writes.
      *
      * @param revision at which the store must be, with all keys copied
-     * @param accounts roles and users, but for those whose names are taken; then whether authentication is on
+     * @param accounts roles and users, then whether authentication is on. If there are any, the store must have no users and roles
      */
     record Finish(long revision, List<AccountChange> accounts) implements MigrationStep {
         public Finish {

@@ -19,6 +19,7 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
     public static final long ABORTED = 0;
 
     private static final byte[] ROW = "migration".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FINISHED = "migrated".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
 
     /** Null when there is none. */
@@ -32,6 +33,19 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
         Migration migration = new Migration(in.number(), in.bool() ? in.bytes() : null, in.counter());
         in.end();
         return migration;
+    }
+
+    /** The revision at which the last migration was finished; 0 if it was not, or there was none. */
+    public static long finishedAt(RowSource rows) {
+        byte[] row = rows.get(Family.META, FINISHED);
+        return row == null ? 0 : ByteBuffer.wrap(row).getLong();
+    }
+
+    public static void putFinished(Batch batch, long revision) {
+        batch.put(
+                Family.META,
+                FINISHED,
+                ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
     }
 
     /** Whether records may change without a new revision. */

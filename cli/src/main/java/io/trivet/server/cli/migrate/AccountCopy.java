@@ -1,8 +1,9 @@
 package io.trivet.server.cli.migrate;
 
-import io.trivet.etcd.MigrationResponse;
+import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.SnapshotResponse;
 import io.trivet.etcd.StoredAccounts;
+import io.trivet.etcd.StoredUser;
 import io.trivet.server.cli.migrate.CallException.Kind;
 import io.trivet.server.cli.records.Text;
 import io.trivet.server.migration.EtcdAccounts;
@@ -17,39 +18,66 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** etcd's users and roles. Its API does not give the hashes of passwords, so they are read from a snapshot. */
 final class AccountCopy {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final StoredAccounts accounts;
+    private final Reads etcd;
 
-    /** Why there are none although etcd may have some; else empty. */
-    private final String omission;
+    /** A directory with space for the snapshot; null to leave them out. */
+    private final @Nullable Path temporary;
 
-    private AccountCopy(StoredAccounts accounts, String omission) {
-        this.accounts = accounts;
-        this.omission = omission;
+    private StoredAccounts accounts = StoredAccounts.getDefaultInstance();
+    private int waitingTokens;
+
+    AccountCopy(Reads etcd, @Nullable Path temporary) {
+        this.etcd = etcd;
+        this.temporary = temporary;
     }
 
-    static AccountCopy none(String reason) {
-        return new AccountCopy(StoredAccounts.getDefaultInstance(), reason);
-    }
-
-    /** @param temporary a directory with space for the snapshot */
-    static AccountCopy read(Reads etcd, Path temporary) throws CallException, InterruptedException {
+    /** Returns whether there are any to copy. Two sets are not merged: a user of the cluster could have been made by any client. */
+    boolean check(MigrationStatus cluster) throws CallException, InterruptedException {
         try {
-            return etcd.hasAccounts() ? new AccountCopy(fromSnapshot(etcd, temporary), "") : none("");
-        } catch (CallException e) {
-            if (e.kind() == Kind.DENIED) {
-                throw CallException.refused(
-                        "only a user with the role root can read etcd's users and roles; name one with --from-user, or leave them out with --skip-users");
+            if (temporary == null || !etcd.hasAccounts()) {
+                return false;
             }
-            throw e;
-        } catch (IOException e) {
-            throw CallException.refused("cannot read the users and roles from a snapshot of etcd in " + temporary + ": "
-                    + Disk.reason(e) + "; name another directory with --tmp, or leave them out with --skip-users");
+        } catch (CallException e) {
+            throw e.kind() == Kind.DENIED
+                    ? refused(
+                            "only a user with the role root can read etcd's users and roles; name one with --from-user")
+                    : e;
         }
+        if (cluster.getHasUsersOrRoles()) {
+            throw refused("the cluster has users or roles of its own; delete them");
+        }
+        return true;
+    }
+
+    /** As late as possible, as their changes raise no revision. */
+    StoredAccounts read(MigrationStatus cluster) throws CallException, InterruptedException {
+        try {
+            accounts = check(cluster)
+                    ? fromSnapshot(etcd, Objects.requireNonNull(temporary))
+                    : StoredAccounts.getDefaultInstance();
+        } catch (IOException e) {
+            throw refused("cannot read the users and roles from a snapshot of etcd in " + temporary + ": "
+                    + Disk.reason(e) + "; name another directory with --tmp");
+        }
+        for (StoredUser user : accounts.getUsersList()) {
+            if (accounts.getEnabled() && user.getOptions().getNoPassword() && !cluster.getUsesCertificates()) {
+                throw refused("etcd's user " + Text.line(user.getName().toStringUtf8())
+                        + " has only a certificate; set auth.client_certificates on all nodes");
+            }
+        }
+        waitingTokens = cluster.getWaitingTokens();
+        return accounts;
+    }
+
+    private static CallException refused(String why) {
+        return CallException.refused(why + ", or leave out etcd's users and roles with --skip-users");
     }
 
     /** Only its owner can read the file, and it has no name once it is open. */
@@ -72,27 +100,21 @@ final class AccountCopy {
         }
     }
 
-    StoredAccounts accounts() {
-        return accounts;
-    }
-
     /** Says what has come along, and what has not. */
-    void report(MigrationResponse finished, Screen screen) {
-        if (!omission.isEmpty()) {
-            screen.say("users and roles do not come along, " + omission);
+    void report(Screen screen) {
+        List<String> losing = EtcdAccounts.losingPassword(accounts);
+        if (temporary == null) {
+            screen.say("users and roles do not come along, as --skip-users is given");
         } else if (accounts.getUsersCount() + accounts.getRolesCount() > 0) {
-            screen.say("users: " + (accounts.getUsersCount() - finished.getKeptUsersCount()) + ", roles: "
-                    + (accounts.getRolesCount() - finished.getKeptRolesCount())
+            screen.say("users: " + accounts.getUsersCount() + ", roles: " + accounts.getRolesCount()
                     + (accounts.getEnabled() ? "; authentication is on, as in etcd" : ""));
         }
-        name(screen, "users that the cluster had already stay as they were: ", finished.getKeptUsersList());
-        name(screen, "roles that the cluster had already stay as they were: ", finished.getKeptRolesList());
-        name(screen, "users whose password does not come along: ", EtcdAccounts.losingPassword(accounts));
-    }
-
-    private static void name(Screen screen, String what, List<String> names) {
-        if (!names.isEmpty()) {
-            screen.say(what + Text.line(String.join(", ", names)));
+        if (!losing.isEmpty()) {
+            screen.say("users whose password does not come along: " + Text.line(String.join(", ", losing)));
+        }
+        if (accounts.getEnabled() && waitingTokens > 0) {
+            screen.warn("the cluster's own tokens count from now on, " + waitingTokens
+                    + " of them; GET /v1/auth/tokens lists them");
         }
     }
 }

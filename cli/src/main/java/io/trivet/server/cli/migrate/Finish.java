@@ -2,12 +2,12 @@ package io.trivet.server.cli.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.MigrationRequest;
-import io.trivet.etcd.MigrationResponse;
 import io.trivet.etcd.MigrationResponse.Result;
+import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.cli.migrate.Mirror.EndedException;
 import io.trivet.server.migration.RecordLimits;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Ends a migration. Programs are down meanwhile, so the comparison runs within the time for which etcd must be quiet. */
 final class Finish {
@@ -36,36 +36,42 @@ final class Finish {
         return isSent;
     }
 
-    /** Returns once the cluster is open. */
-    void run(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
+    /** Returns the revision at which the cluster is opened. */
+    long run(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
+        accounts.check(target.status());
         if (!mirror.hasBegun()) {
             quiet.await(); // a refusal leaves the cluster as it is
         }
-        MigrationResponse response = null;
-        while (response == null) {
+        while (true) {
             try {
                 catchUp();
-                response = compare() ? open(accounts) : null;
+                if (compare() && open(accounts)) {
+                    accounts.report(screen);
+                    return mirror.revision();
+                }
             } catch (CallException e) {
                 mirror.forget();
                 retries.after(e);
             } catch (EndedException e) {
-                if (!isSent || !e.isFinished) {
+                if (!isSent || e.finishedAt == 0) {
                     throw e;
                 }
-                response = MigrationResponse.getDefaultInstance();
+                accounts.report(screen);
+                return e.finishedAt;
             }
         }
-        accounts.report(response, screen);
     }
 
     private void catchUp() throws CallException, EndedException, InterruptedException {
         quiet.require();
         long goal = etcd.newest();
         while (mirror.revision() < goal) {
+            long steps = mirror.steps();
             mirror.step();
             quiet.require();
-            retries.succeeded();
+            if (mirror.steps() > steps) {
+                retries.succeeded();
+            }
         }
     }
 
@@ -95,25 +101,23 @@ final class Finish {
         return true;
     }
 
-    /** Null if another command has moved the migration meanwhile. */
-    private @Nullable MigrationResponse open(AccountCopy accounts)
-            throws CallException, EndedException, InterruptedException {
+    /** Returns false if another command has moved the migration meanwhile. */
+    private boolean open(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
         quiet.await();
-        int count = leases.copyAll();
+        StoredAccounts stored = accounts.read(target.status());
+        List<Long> ended = leases.copyAll();
         catchUp();
-        long revision = mirror.revision();
+        leases.requireNoRecords(ended);
         isSent = true;
-        MigrationResponse response = target.step(
-                etcd.clusterId(),
-                MigrationRequest.newBuilder()
-                        .setFinish(MigrationRequest.Finish.newBuilder()
-                                .setRevision(revision)
-                                .setAccounts(accounts.accounts())));
-        if (response.getResult() != Result.DONE) {
+        MigrationRequest.Finish.Builder finish = MigrationRequest.Finish.newBuilder()
+                .setRevision(mirror.revision())
+                .setAccounts(stored);
+        if (target.step(etcd.clusterId(), MigrationRequest.newBuilder().setFinish(finish))
+                        .getResult()
+                != Result.DONE) {
             mirror.forget();
-            return null;
+            return false;
         }
-        screen.say("leases: " + count + ", with the time that they had left");
-        return response;
+        return true;
     }
 }

@@ -1,9 +1,12 @@
 package io.trivet.server.cli.migrate;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.MigrationRequest;
+import io.trivet.server.migration.RecordLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,19 +43,32 @@ final class LeaseCopy {
         }
     }
 
-    /** Returns how many etcd has. */
-    int copyAll() throws CallException, InterruptedException {
+    /** Returns those of the cluster that etcd does not have. */
+    List<Long> copyAll() throws CallException, InterruptedException {
         long begun = System.nanoTime();
         List<Long> theirs = etcd.leases();
         copied.clear();
-        copy(Stream.concat(theirs.stream(), target.reads().leases().stream()));
+        List<Long> ended = copy(Stream.concat(theirs.stream(), target.reads().leases().stream()));
         long now = System.nanoTime();
         dueAt = now + Math.max(LEAST_PAUSE.toNanos(), PAUSE_PER_WORK * (now - begun));
-        return theirs.size();
+        return ended;
+    }
+
+    /** etcd keeps a record for ever if it has lost its lease. The cluster would delete it at once. */
+    void requireNoRecords(List<Long> ended) throws CallException, InterruptedException {
+        for (long id : ended) {
+            List<ByteString> keys = target.reads().keysOfLease(id);
+            if (!keys.isEmpty()) {
+                throw CallException.refused(RecordLimits.name(
+                                KeyValue.newBuilder().setKey(keys.get(0)).build())
+                        + " has a lease that etcd does not know; write it again, or delete it");
+            }
+        }
     }
 
     /** A step that finds the migration ended changes nothing, and the next one of {@link Mirror} notices that. */
-    private void copy(Stream<Long> ids) throws CallException, InterruptedException {
+    private List<Long> copy(Stream<Long> ids) throws CallException, InterruptedException {
+        List<Long> ended = new ArrayList<>();
         for (List<Long> step :
                 Lists.partition(ids.filter(id -> id > 0).distinct().toList(), LEASES_PER_STEP)) {
             MigrationRequest.Leases.Builder leases = MigrationRequest.Leases.newBuilder();
@@ -61,6 +77,10 @@ final class LeaseCopy {
             }
             target.step(etcd.clusterId(), MigrationRequest.newBuilder().setLeases(leases));
             copied.addAll(step);
+            leases.getLeasesList().stream()
+                    .filter(lease -> lease.getGrantedTTL() == 0)
+                    .forEach(lease -> ended.add(lease.getID()));
         }
+        return ended;
     }
 }

@@ -108,6 +108,9 @@ public final class MigrateCommand implements Callable<Integer> {
         do {
             target.step(Migration.ABORTED, MigrationRequest.newBuilder().setAbort(true));
         } while (target.status().hasSource());
+        if (target.status().getFinishedAt() > 0) {
+            throw CallException.refused("another command has finished the migration, and nothing is deleted");
+        }
         screen.say("the copy is deleted, and the cluster takes writes");
     }
 
@@ -126,7 +129,7 @@ public final class MigrateCommand implements Callable<Integer> {
                     follow(etcd, mirror, leases, screen);
                 }
             } catch (EndedException e) {
-                if (!e.isFinished) {
+                if (e.finishedAt == 0) {
                     throw CallException.refused("another command has aborted the migration");
                 }
                 screen.say("another command has finished the migration");
@@ -170,14 +173,17 @@ public final class MigrateCommand implements Callable<Integer> {
             throws CallException, EndedException, InterruptedException {
         Quiet quiet = new Quiet(etcd, quietTime, target.status());
         Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet);
+        long revision;
         try {
-            finish.run(skipsUsers ? AccountCopy.none("as --skip-users is given") : AccountCopy.read(etcd, temporary));
+            revision = finish.run(new AccountCopy(etcd, skipsUsers ? null : temporary));
         } catch (CallException e) {
             throw finish.isSent()
-                    ? CallException.refused(e.getMessage() + ". The migration may be finished; trivet status tells")
+                    ? CallException.refused(
+                            e.getMessage()
+                                    + ". The migration may be finished: then the cluster takes writes, and this command says so when you run it again")
                     : closed(e, mirror);
         }
-        screen.say("finished: the cluster takes writes, from revision " + (mirror.revision() + 1) + " on");
+        screen.say("finished: the cluster takes writes, from revision " + (revision + 1) + " on");
         String write = quiet.firstWrite();
         if (write != null) {
             throw CallException.refused("a program has written to etcd since, and the cluster lacks that: " + write);

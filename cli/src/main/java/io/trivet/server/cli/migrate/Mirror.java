@@ -36,6 +36,7 @@ final class Mirror implements AutoCloseable {
     private final Screen screen;
     private RecordLimits limits = RecordLimits.HIGHEST;
     private boolean hasBegun;
+    private long steps;
 
     /** Null when the cluster must be asked for it. */
     private @Nullable MigrationPosition position;
@@ -47,10 +48,11 @@ final class Mirror implements AutoCloseable {
     static final class EndedException extends Exception {
         private static final long serialVersionUID = 1;
 
-        final boolean isFinished;
+        /** The revision; 0 after an abort. */
+        final long finishedAt;
 
-        private EndedException(boolean isFinished) {
-            this.isFinished = isFinished;
+        private EndedException(long finishedAt) {
+            this.finishedAt = finishedAt;
         }
     }
 
@@ -69,6 +71,11 @@ final class Mirror implements AutoCloseable {
     /** Whether the cluster is known to have been closed for writes. */
     boolean hasBegun() {
         return hasBegun;
+    }
+
+    /** How many the cluster has done for this command. */
+    long steps() {
+        return steps;
     }
 
     /** The revision at which the cluster has all keys; 0 while it has not, or that is not known. */
@@ -108,10 +115,13 @@ final class Mirror implements AutoCloseable {
         long own = status.getPosition().getRevision();
         long theirs = etcd.revision();
         if (!status.hasSource() && hasBegun) {
-            throw new EndedException(status.getKeys() > 0 || theirs == 1);
+            throw new EndedException(status.getFinishedAt());
         } else if (!status.hasSource() && status.getKeys() > 0) {
             throw CallException.refused("the cluster has records, " + status.getKeys()
-                    + " of them, and only one without any can take etcd's");
+                    + " of them, and only one without any can take etcd's"
+                    + (status.getFinishedAt() == 0
+                            ? ""
+                            : "; a migration into it was finished at revision " + status.getFinishedAt()));
         } else if (status.hasSource() && status.getSource() == Migration.ABORTED) {
             throw CallException.refused("a migration is being aborted; migrate --abort ends that");
         } else if (status.hasSource() && status.getSource() != etcd.clusterId()) {
@@ -305,6 +315,7 @@ final class Mirror implements AutoCloseable {
         Result result = target.step(etcd.clusterId(), step).getResult();
         if (result == Result.DONE) {
             position = to;
+            steps++;
             return true;
         } else if (result == Result.COPY_AGAIN && target.status().getPosition().equals(position)) {
             throw new CallException(

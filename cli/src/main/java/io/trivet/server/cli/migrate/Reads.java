@@ -141,6 +141,18 @@ final class Reads {
                 LeaseTimeToLiveResponse.getDefaultInstance());
     }
 
+    List<ByteString> keysOfLease(long id) throws CallException, InterruptedException {
+        return connection
+                .call(
+                        "etcdserverpb.Lease/LeaseTimeToLive",
+                        LeaseTimeToLiveRequest.newBuilder()
+                                .setID(id)
+                                .setKeys(true)
+                                .build(),
+                        LeaseTimeToLiveResponse.getDefaultInstance())
+                .getKeysList();
+    }
+
     boolean hasAccounts() throws CallException, InterruptedException {
         return connection
                                 .call(

@@ -104,8 +104,7 @@ final class ClusterCalls {
                 .setRaftIndex(own.committedIndex())
                 .setRaftTerm(own.term())
                 .setRaftAppliedIndex(own.appliedIndex())
-                .setIsLearner(cluster.members().stream()
-                        .anyMatch(member -> member.id().equals(cluster.nodeId()) && !cluster.hasVote(member)));
+                .setIsLearner(!cluster.vote().ok());
         if (own.leader() == null) {
             answer.addErrors(EtcdErrors.NO_LEADER.text());
         }

@@ -20,7 +20,6 @@ import io.trivet.server.http.message.Response;
 import io.trivet.server.http.migration.MigrationCalls;
 import io.trivet.server.http.migration.SnapshotCall;
 import io.trivet.server.http.websocket.WebSocketHandshake;
-import io.trivet.server.migration.RecordLimits;
 import io.trivet.server.service.ClusterService;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
@@ -70,7 +69,7 @@ public final class EtcdApi {
         new ClusterCalls(cluster, headers).addTo(methods);
         new HashCall(services, headers).addTo(methods);
         new SnapshotCall(services, config.http().idleTimeout()).addTo(methods);
-        new MigrationCalls(services, RecordLimits.of(config.limits())).addTo(methods);
+        new MigrationCalls(services, config).addTo(methods);
         new AuthCalls(services, authenticator, headers).addTo(methods);
         List<EtcdMethod> all = new ArrayList<>(methods.all());
         all.addAll(MissingCalls.all());

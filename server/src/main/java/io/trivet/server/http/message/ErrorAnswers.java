@@ -399,6 +399,7 @@ public final class ErrorAnswers {
             case MEMBER_UNREACHABLE ->
                 new Problem(503, "member_unreachable", "A member does not answer", failure.detail());
             case OUT_OF_SPACE -> new Problem(507, "out_of_space", "There is no space for more data", failure.detail());
+            case MIGRATING -> new Problem(503, "migrating", "The cluster is being migrated", failure.detail());
             case TOO_STALE -> new Problem(503, "too_stale", "The node's data may be too old", failure.detail());
         };
     }

@@ -9,8 +9,8 @@ import io.trivet.etcd.MigrationResponse;
 import io.trivet.etcd.MigrationResponse.Result;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.MigrationStatusRequest;
-import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
@@ -54,6 +54,7 @@ public final class MigrationCalls {
     private final ClientWrites writes;
     private final Executor readers;
     private final RecordLimits limits;
+    private final NodeConfig.Auth auth;
     private final Scheduler scheduler;
 
     /** The highest revision that a status or a step has told, and since when. Guarded by this. */
@@ -61,12 +62,13 @@ public final class MigrationCalls {
 
     private long toldSince;
 
-    public MigrationCalls(Services services, RecordLimits limits) {
+    public MigrationCalls(Services services, NodeConfig config) {
         this.keys = services.keys();
         this.tokens = services.tokens();
         this.writes = new ClientWrites(keys, services.leases());
         this.readers = services.lists().parts();
-        this.limits = limits;
+        this.limits = RecordLimits.of(config.limits());
+        this.auth = config.auth();
         this.scheduler = services.scheduler();
     }
 
@@ -92,9 +94,15 @@ public final class MigrationCalls {
 
     private MigrationStatus status(StoreView view) {
         Migration migration = view.migration();
+        Accounts accounts = tokens.known();
         MigrationStatus.Builder status = MigrationStatus.newBuilder()
                 .setKeys(view.state().keys())
                 .setUnchangedMillis(unchangedMillis(view.state().revision()))
+                .setFinishedAt(view.migratedAt())
+                .setHasUsersOrRoles(accounts.hasUsersOrRoles())
+                .setWaitingTokens(
+                        auth.isOn() || accounts.isOn() ? 0 : accounts.tokens().size())
+                .setUsesCertificates(auth.clientCertificates())
                 .setMaxKeyBytes(limits.maxKeyBytes())
                 .setMaxValueBytes(limits.maxValueBytes());
         MigrationPosition.Builder position =
@@ -124,8 +132,6 @@ public final class MigrationCalls {
             throw new GrpcStatus(GrpcStatus.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage())).exception();
         }
         request.setSubjects(() -> List.of(Subject.none()));
-        MigrationResponse.Builder response =
-                kept(tokens.known(), asked.getFinish().getAccounts());
         return writes.write(request, new Command.Migrate(asked.getSource(), step), null, null)
                 .thenApply(outcome -> {
                     Result result = result(outcome);
@@ -137,20 +143,8 @@ public final class MigrationCalls {
                     } else if (result == Result.DONE && asked.hasFinish()) {
                         LOG.info("the migration from etcd is finished at revision {}", outcome.revision());
                     }
-                    return response.setResult(result).build();
+                    return MigrationResponse.newBuilder().setResult(result).build();
                 });
-    }
-
-    private static MigrationResponse.Builder kept(Accounts own, StoredAccounts theirs) {
-        return MigrationResponse.newBuilder()
-                .addAllKeptUsers(theirs.getUsersList().stream()
-                        .map(user -> user.getName().toStringUtf8())
-                        .filter(name -> own.user(name) != null)
-                        .toList())
-                .addAllKeptRoles(theirs.getRolesList().stream()
-                        .map(role -> role.getName().toStringUtf8())
-                        .filter(own.roles()::containsKey)
-                        .toList());
     }
 
     private static Result result(Outcome outcome) {
