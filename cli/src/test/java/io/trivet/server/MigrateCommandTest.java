@@ -141,11 +141,17 @@ class MigrateCommandTest {
 
     @Test
     void when_aUserOfEtcdHasOnlyACertificate_then_itIsNotLockedOut() throws Exception {
+        for (int i = 0; i < 3; i++) { // so the record with the lease is copied, and not followed
+            etcd.send("PUT", "/v1/kv/2", "later");
+        }
         call(etcd, "auth/user/add", "{'name':'root','password':'r'}");
         call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");
         call(etcd, "auth/user/add", "{'name':'api','options':{'no_password':true}}");
         call(etcd, "auth/enable", "{}");
         requireRefusal("user api has only a certificate", finish("--from-user=root:r"));
+        assertEquals(
+                600,
+                call(node, "lease/timetolive", "{'ID':7}").path("grantedTTL").asLong());
         Run finished = finish("--from-user=root:r", "--skip-users");
         assertTrue(
                 finished.code == 0 && finished.out.contains("users and roles do not come along"), finished::toString);

@@ -22,7 +22,8 @@ public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
         if (record.getVersion() == 0) {
             return null;
         } else if (key > maxKeyBytes) {
-            return name(record) + " has " + key + " bytes, and limits.max_key allows " + maxKeyBytes;
+            return name(record) + " has " + key + " bytes, and "
+                    + (maxKeyBytes < HIGHEST.maxKeyBytes ? "limits.max_key" : "Trivet") + " allows " + maxKeyBytes;
         } else if (value > maxValueBytes) {
             return "the value of " + name(record) + " has " + value + " bytes, and limits.max_value allows "
                     + maxValueBytes;

@@ -109,6 +109,9 @@ final class AccountCopy {
             screen.say("users: " + accounts.getUsersCount() + ", roles: " + accounts.getRolesCount()
                     + (accounts.getEnabled() ? "; authentication is on, as in etcd" : ""));
         }
+        if (accounts.getEnabled()) {
+            screen.say("trivet and its backups need a token now: see Migrate in docs/command-line.md");
+        }
         if (!losing.isEmpty()) {
             screen.say("users whose password does not come along: " + Text.line(String.join(", ", losing)));
         }

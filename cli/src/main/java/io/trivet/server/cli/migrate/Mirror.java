@@ -118,7 +118,7 @@ final class Mirror implements AutoCloseable {
             throw new EndedException(status.getFinishedAt());
         } else if (!status.hasSource() && status.getKeys() > 0) {
             throw CallException.refused("the cluster has records, " + status.getKeys()
-                    + " of them, and only one without any can take etcd's"
+                    + " of them, and must have none; trivet list shows them"
                     + (status.getFinishedAt() == 0
                             ? ""
                             : "; a migration into it was finished at revision " + status.getFinishedAt()));
@@ -128,8 +128,9 @@ final class Mirror implements AutoCloseable {
             throw CallException.refused("the cluster is copying another etcd, with the id "
                     + Long.toHexString(status.getSource()) + "; migrate --abort ends that");
         } else if (own > theirs) {
-            throw CallException.refused("the cluster is at revision " + own + ", above etcd's " + theirs
-                    + ", and revisions never go back; start it with empty data directories");
+            throw CallException.refused(
+                    "the cluster is at revision " + own + ", above etcd's " + theirs
+                            + ", and revisions never go back; start it with empty data directories, or write to etcd until it is higher");
         }
         hasBegun |= status.hasSource();
         limits = new RecordLimits(status.getMaxKeyBytes(), status.getMaxValueBytes());
@@ -217,9 +218,9 @@ final class Mirror implements AutoCloseable {
     }
 
     private void end(MigrationPosition here) throws CallException, InterruptedException {
-        if (etcd.revision() > here.getRevision()) {
+        if (etcd.revision() >= here.getRevision() + REVISIONS_IN_HAND) {
             advance(here, here.getRevision() + 1, null);
-        } else if (sendCopy(here, at(here.getRevision(), null), List.of())) {
+        } else if (sendCopy(here, at(here.getRevision(), null), List.of()) && etcd.newest() == here.getRevision()) {
             recall(here.getRevision());
         }
     }
@@ -293,13 +294,16 @@ final class Mirror implements AutoCloseable {
             String refusal = limits.refusal(record);
             if (refusal != null) {
                 boolean stays = etcd.get(record.getKey()).stream().anyMatch(now -> limits.refusal(now) != null);
-                throw new CallException(stays ? Kind.REFUSED : Kind.TOO_LARGE, refusal);
+                throw new CallException(
+                        stays ? Kind.REFUSED : Kind.TOO_LARGE,
+                        stays ? refusal : "etcd no longer has a record that was too large");
             }
         }
     }
 
     private boolean sendCopy(MigrationPosition from, MigrationPosition to, List<KeyValue> records)
             throws CallException, InterruptedException {
+        leases.copyNew(records);
         return send(
                 MigrationRequest.newBuilder()
                         .setCopy(MigrationRequest.Copy.newBuilder()

@@ -42,7 +42,7 @@ record Peer(
         String text = Text.line(String.valueOf(status.getDescription()).replace("etcdserver: ", ""));
         if (isAboutToken(status) || status.getCode() == Status.Code.PERMISSION_DENIED) {
             String help = name.equals(ETCD)
-                    ? "name a user who may read all keys with --from-user"
+                    ? "name a user with the role root with --from-user"
                     : "name the token of an administrator with --token-file";
             return new CallException(Kind.DENIED, name + " refuses: " + text + "; " + help);
         }
