@@ -249,7 +249,7 @@ class SnapshotCallTest {
             Answer head = RawHttp.exchange(node.port(), GET.replace("GET", "HEAD"));
             assertEquals(405, head.status());
             assertEquals("GET", head.header("Allow"));
-            assertEquals(400, RawHttp.status(node.port(), GET.replace("snapshot", "snapshot?consistency=stale")));
+            assertEquals(400, RawHttp.status(node.port(), GET.replace("snapshot", "snapshot?revision=1")));
             assertEquals(400, RawHttp.status(node.port(), GET.replace("snapshot", "snapshot?timeout=0s")));
         }
     }
