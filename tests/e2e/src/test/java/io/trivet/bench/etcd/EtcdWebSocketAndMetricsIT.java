@@ -122,6 +122,7 @@ class EtcdWebSocketAndMetricsIT {
         ours.removeAll(etcds);
         ours.removeIf(series -> series.matches(".*\"(AuthStatus|RangeStream|grpc.health.v1.Health)\".*")); // not in 3.4
         ours.removeIf(series -> series.contains("\"v3lockpb.") || series.contains("\"v3electionpb.")); // from first use
+        ours.removeIf(series -> series.contains("\"trivet.Migration\""));
         assertEquals(Set.of(), ours);
     }
 

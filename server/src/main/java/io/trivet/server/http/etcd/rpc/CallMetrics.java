@@ -22,6 +22,7 @@ public final class CallMetrics {
     /** The type of each method that is not unary. */
     private static final Map<String, String> STREAMS = Map.of(
             "etcdserverpb.Watch/Watch", "bidi_stream",
+            "etcdserverpb.Maintenance/Snapshot", "server_stream",
             "etcdserverpb.Lease/LeaseKeepAlive", "bidi_stream",
             "etcdserverpb.KV/RangeStream", "server_stream",
             "v3electionpb.Election/Observe", "server_stream");
