@@ -109,6 +109,7 @@ class SabotageIT {
         arguments.addAll(List.of(
                 "--report",
                 Path.of("target", "it", "sabotage-" + sabotage).toAbsolutePath().toString()));
-        return Tool.project(LIMIT, "tests/torture/sabotage", arguments.toArray(String[]::new));
+        Duration limit = LIMIT.plusSeconds(2L * seconds); // the check grows with the run
+        return Tool.project(limit, "tests/torture/sabotage", arguments.toArray(String[]::new));
     }
 }
