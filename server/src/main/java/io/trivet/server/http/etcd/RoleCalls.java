@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The roles of {@code etcdserverpb.Auth}. */
 final class RoleCalls {
-    /** As the end of a range it stands for none, and as its beginning for the first key of all. */
     private final TokenService tokens;
 
     private final AccountWrites accounts;
