@@ -20,6 +20,10 @@ public final class Forgetting extends DataFault {
     private static final String OLDER_COPY = "older copy";
     private static final String KEY = FaultRunner.KEYS + "forgetting";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** For two starts, a repair and an election. */
+    private static final Duration DECISION = Duration.ofMinutes(2);
+
     private static final Duration WRITING = Duration.ofSeconds(1);
     private static final Duration MENDING = Duration.ofSeconds(14);
 
@@ -78,10 +82,19 @@ public final class Forgetting extends DataFault {
             forgetful.start();
         }
         behind.start();
-        Poll.until(behind + " runs", PATIENCE, () -> behind.client().cluster().isPresent());
+        Poll.until(
+                forgetful + " waits for " + keeper + ", or forms a quorum without it",
+                DECISION,
+                () -> waitsFor(keeper, injection, forgetful) || behind.client().ready());
         injection.hold();
         keeper.start();
         Supervisor.awaitRepair(injection, List.of(forgetful), false);
+    }
+
+    /** A node names the missing voter only when it has the report of the other one. */
+    private static boolean waitsFor(NodeProcess voter, Injection injection, NodeProcess node) {
+        String text = "waits for the voters at [" + voter.raft() + "]";
+        return injection.linesSinceDamage(node).stream().anyMatch(line -> line.contains(text));
     }
 
     private static boolean hasNoticed(Injection injection, NodeProcess node) {
