@@ -11,14 +11,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The torture test notices servers that are wrong. */
-@Order(1) // takes long: begun last, it would run alone in the end
+@Isolated("a node with the agent has no class archive, and beside other clusters takes a minute to start")
 class SabotageIT {
 
     private static final int VIOLATION = 1;
