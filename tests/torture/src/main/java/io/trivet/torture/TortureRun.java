@@ -202,7 +202,7 @@ final class TortureRun {
         }
     }
 
-    /** The nodes that do not pass their own check. */
+    /** The first node that does not pass its own check, and those that have exited. */
     private static List<String> unsound(LocalCluster cluster) {
         List<String> unsound = new ArrayList<>();
         for (NodeProcess node : cluster.nodes()) {
@@ -211,6 +211,7 @@ final class TortureRun {
                 Poll.until(node + " is sound", LIVENESS, () -> !node.alive() || probe.isSound());
             } catch (IllegalStateException e) {
                 unsound.add(e.getMessage() + "; its log ends:\n" + node.logTail());
+                break; // if replicas differ, the wait for each other node would time out too
             }
         }
         cluster.nodes().stream()
@@ -295,6 +296,7 @@ final class TortureRun {
         try {
             for (String key : keys) {
                 Poll.until(node + " shows " + key, LAST_READ, () -> {
+                    node.requireAlive();
                     int status = client.get(key, ReadOptions.LINEARIZABLE).status();
                     return status == 200 || status == 404;
                 });

@@ -32,10 +32,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -241,6 +245,39 @@ class FaultsIT {
         System.out.println("  " + events);
         assertEquals(1, events.size(), events::toString);
         assertTrue(events.get(0).note().matches("bit [0-7] of byte [0-9]+ of raft/log/.*"), events::toString);
+    }
+
+    @Test
+    void when_aNodeExitsAfterItsRestart_then_thatIsAViolationAndTheOthersKeepRunning() throws IOException {
+        Fault restart = FaultChoice.named(List.of("restart")).possible().get(0);
+        FaultPlan.Planned planned = new FaultPlan.Planned(
+                Duration.ZERO, Duration.ZERO, restart, restart.variants().get(0), 1);
+        Map<Path, String> configs = new HashMap<>();
+        for (NodeProcess node : cluster.nodes()) {
+            configs.put(node.config(), Files.readString(node.config()));
+            Files.writeString(node.config(), "no_such_setting: 1");
+        }
+        FaultRunner runner = FaultRunner.start(cluster, new FaultPlan(1, List.of(planned)));
+        try {
+            runner.await();
+            assertEquals(List.of(), runner.problems());
+            Poll.until(
+                    "the exit is reported",
+                    Clusters.PATIENCE,
+                    () -> !runner.violations().isEmpty());
+            assertTrue(runner.violations().get(0).contains("ended by itself"), runner.violations()::toString);
+            cluster.awaitLeader(Clusters.PATIENCE);
+        } finally {
+            for (Map.Entry<Path, String> config : configs.entrySet()) {
+                Files.writeString(config.getKey(), config.getValue());
+            }
+            Poll.until(
+                    "all nodes are ready",
+                    Clusters.PATIENCE,
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> node.client().ready()));
+            runner.healAll(Clusters.PATIENCE);
+        }
     }
 
     /** Strikes of one fault at the same moment, of which none may fail or find a violation. */

@@ -194,10 +194,12 @@ public final class LocalCluster implements AutoCloseable {
     /** Hands the leadership to another node, and waits until one has it. */
     public void moveLeader(Duration limit) {
         NodeProcess old = awaitLeader(limit);
-        String next = others(old).get(0).id();
+        NodeProcess next = others(old).get(0);
         Poll.until("another node leads than " + old, limit, () -> {
             Optional<NodeProcess> leader = leader();
-            leader.filter(old::equals).ifPresent(node -> node.client().transferLeader(next));
+            leader.filter(old::equals)
+                    .ifPresent(node ->
+                            node.client().transferLeader(next.requireAlive().id()));
             return leader.filter(node -> node != old).isPresent();
         });
     }
@@ -235,10 +237,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static boolean readyOrDead(NodeProcess node) {
-        if (!node.alive()) {
-            throw new IllegalStateException(node + " ended by itself");
-        }
-        return node.responsive() && node.client().ready();
+        return node.requireAlive().responsive() && node.client().ready();
     }
 
     public static void deleteTree(Path folder) throws IOException {

@@ -127,6 +127,18 @@ public final class NodeProcess {
         return process != null && process.isAlive();
     }
 
+    /**
+     * Returns this node. It ends a wait for a node that nothing starts again.
+     *
+     * @throws IllegalStateException when its process has exited
+     */
+    public NodeProcess requireAlive() {
+        if (!alive()) {
+            throw new IllegalStateException(this + " ended by itself");
+        }
+        return this;
+    }
+
     /** Whether the process runs and is not frozen. */
     public synchronized boolean responsive() {
         return alive() && !paused;

@@ -65,7 +65,7 @@ abstract class DataFault implements Fault {
             Poll.until(
                     node + " has caught up",
                     PATIENCE,
-                    () -> node.alive() && node.client().ready());
+                    () -> node.requireAlive().client().ready());
             injection.restored(node);
         } catch (IllegalStateException e) {
             injection.violation(node, "has not caught up after it was replaced");

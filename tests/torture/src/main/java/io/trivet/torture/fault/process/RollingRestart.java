@@ -46,7 +46,10 @@ public final class RollingRestart implements Fault {
             Poll.until(
                     node + " is ready again",
                     READY,
-                    () -> node.alive() && node.client().ready());
+                    () -> !node.alive() || node.client().ready());
+            if (!node.alive()) {
+                return; // FaultRunner reports it, and starts it again
+            }
             injection.release(node);
         }
     }
