@@ -45,7 +45,7 @@ final class AccountCopy {
                 return false;
             }
         } catch (CallException e) {
-            throw e.kind() == Kind.DENIED
+            throw e.kind() == Kind.NEEDS_USER
                     ? refused(
                             "only a user with the role root can read etcd's users and roles; name one with --from-user")
                     : e;

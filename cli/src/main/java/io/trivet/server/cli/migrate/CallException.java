@@ -12,8 +12,10 @@ final class CallException extends Exception {
         COMPACTED,
         /** To ask for less. */
         TOO_LARGE,
-        /** Another user or token. */
-        DENIED,
+        /** Another user of etcd. */
+        NEEDS_USER,
+        /** Another token of the cluster. */
+        NEEDS_TOKEN,
         /** Nothing that the command can do. */
         REFUSED
     }
@@ -35,6 +37,6 @@ final class CallException extends Exception {
 
     /** Whether no repeat can help. */
     boolean isFinal() {
-        return kind == Kind.DENIED || kind == Kind.REFUSED;
+        return kind == Kind.NEEDS_USER || kind == Kind.NEEDS_TOKEN || kind == Kind.REFUSED;
     }
 }

@@ -159,8 +159,7 @@ public final class MigrateCommand implements Callable<Integer> {
                     screen.following(mirror.revision(), etcd.newest());
                 }
             } catch (CallException e) {
-                if (e.kind() == CallException.Kind.DENIED
-                        && String.valueOf(e.getMessage()).startsWith(Peer.TRIVET)) {
+                if (e.kind() == CallException.Kind.NEEDS_TOKEN) {
                     throw CallException.refused(
                             e.getMessage() + ". If --finish has turned authentication on, nothing more is to do");
                 }

@@ -110,10 +110,9 @@ final class Mirror implements AutoCloseable {
 
     /** Checks that the cluster can take this etcd, and changes nothing. */
     MigrationStatus check() throws CallException, EndedException, InterruptedException {
-        etcd.revision();
         MigrationStatus status = target.status();
         long own = status.getPosition().getRevision();
-        long theirs = etcd.revision();
+        long theirs = etcd.revision(); // read second: another command may advance the copy
         if (!status.hasSource() && hasBegun) {
             throw new EndedException(status.getFinishedAt());
         } else if (!status.hasSource() && status.getKeys() > 0) {

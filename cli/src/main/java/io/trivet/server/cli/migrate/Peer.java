@@ -41,10 +41,11 @@ record Peer(
     CallException explain(Status status, URI node, boolean hasAnswered) {
         String text = Text.line(String.valueOf(status.getDescription()).replace("etcdserver: ", ""));
         if (isAboutToken(status) || status.getCode() == Status.Code.PERMISSION_DENIED) {
-            String help = name.equals(ETCD)
-                    ? "name a user with the role root with --from-user"
-                    : "name the token of an administrator with --token-file";
-            return new CallException(Kind.DENIED, name + " refuses: " + text + "; " + help);
+            String refusal = name + " refuses: " + text;
+            return name.equals(ETCD)
+                    ? new CallException(Kind.NEEDS_USER, refusal + "; name a user with the role root with --from-user")
+                    : new CallException(
+                            Kind.NEEDS_TOKEN, refusal + "; name the token of an administrator with --token-file");
         }
         Kind kind = switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL, UNKNOWN -> Kind.UNAVAILABLE;
@@ -95,7 +96,7 @@ record Peer(
         }
         return "it closed the connection; "
                 + (node.getScheme().equals("http")
-                        ? "if it speaks TLS, write https://"
+                        ? "is that the port for clients? If it speaks TLS, write https://"
                         : "it may not speak TLS, or not accept the client certificate");
     }
 }
