@@ -82,10 +82,10 @@ public final class Forgetting extends DataFault {
             forgetful.start();
         }
         behind.start();
-        Poll.until(
-                forgetful + " waits for " + keeper + ", or forms a quorum without it",
-                DECISION,
-                () -> waitsFor(keeper, injection, forgetful) || behind.client().ready());
+        Poll.until(forgetful + " waits for " + keeper + ", or forms a quorum without it", DECISION, () -> {
+            injection.bringBack(forgetful, Supervisor.STORAGE_FAILED); // it exits if it notices only after its start
+            return waitsFor(keeper, injection, forgetful) || behind.client().ready();
+        });
         injection.hold();
         keeper.start();
         Supervisor.awaitRepair(injection, List.of(forgetful), false);

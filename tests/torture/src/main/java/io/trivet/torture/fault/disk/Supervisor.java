@@ -15,7 +15,7 @@ import java.util.Map;
  * them now and then while they repair themselves. Used by one thread.
  */
 final class Supervisor {
-    private static final int STORAGE_FAILED = 6;
+    static final int STORAGE_FAILED = 6;
     private static final String BEGUN = " repairs itself: ";
     private static final String DONE = " has repaired itself";
     private static final int MOST_KILLS = 2;
