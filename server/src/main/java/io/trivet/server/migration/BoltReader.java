@@ -188,7 +188,8 @@ final class BoltReader {
         private int count(ByteBuffer page) throws EtcdFileException {
             int count = Short.toUnsignedInt(slice(page, 0, Bolt.HEADER_BYTES).getShort(10));
             require((1L + count) * Bolt.HEADER_BYTES <= page.limit(), "a page has more rows than fit into it");
-            if (count > 0) { // or a wrong count would drop rows unnoticed
+            // A wrong count would drop rows unnoticed. An empty page ends after its header, or has zeros there.
+            if (page.limit() >= 2 * Bolt.HEADER_BYTES) {
                 int firstKeyAt = page.getInt(Bolt.HEADER_BYTES + (page.getShort(8) == Bolt.BRANCH ? 0 : 4));
                 require(firstKeyAt == count * Bolt.HEADER_BYTES, "a page has another number of rows than it says");
             }
