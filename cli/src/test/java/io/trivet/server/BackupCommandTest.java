@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -513,6 +514,26 @@ class BackupCommandTest {
             assertTrue(
                     saved.out.contains("1 keys") && saved.err.contains("may lack the writes of the last "),
                     saved.out + saved.err);
+        }
+    }
+
+    @Test
+    @Tag("gate")
+    void when_aNodeHasNotCaughtUpSinceItsStart_then_itGivesNoSnapshotForEtcd() throws Exception {
+        String snapshot = "/v3/maintenance/snapshot";
+        try (TestCluster cluster = new TestCluster(folder)) {
+            cluster.stop(1);
+            cluster.stop(2);
+            long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            while (!cluster.ask(0, "GET", "/readyz", "").text().contains("no leader is known")) {
+                assertTrue(System.nanoTime() < end, "it still knows a leader");
+                Thread.sleep(50);
+            }
+            assertEquals(200, cluster.ask(0, "POST", snapshot, "{}").status());
+
+            cluster.stop(0);
+            cluster.start(0);
+            assertEquals(503, cluster.ask(0, "POST", snapshot, "{}").status());
         }
     }
 

@@ -202,6 +202,11 @@ public final class ClusterService {
         return stopping ? new Health(false, "not ready: shutting down") : new Health(true, "ready");
     }
 
+    /** Whether this node has served since its start, and knows no leader now. */
+    public boolean hasLostLeader() {
+        return log.staleness() != null && cluster.leader() == null;
+    }
+
     /** Whether this node's data is not known to be damaged, or to differ from that of the others. */
     public Health soundness() {
         return own().isSuspect()

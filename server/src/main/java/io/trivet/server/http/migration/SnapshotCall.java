@@ -33,7 +33,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code Maintenance/Snapshot}: a backup that etcd restores. As in etcd, a node without a quorum gives what it has. */
+/**
+ * {@code Maintenance/Snapshot}: a backup that etcd restores. As in etcd, a node that has lost its quorum gives what it has. A node that is
+ * catching up does not, as its store may be empty.
+ */
 public final class SnapshotCall {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCall.class);
     private static final int BLOB_BYTES = 128 << 10;
@@ -65,11 +68,12 @@ public final class SnapshotCall {
     private CompletableFuture<Response> snapshot(
             Request request, String mediaType, Function<Message, byte[]> encoding) {
         ClusterService.Health health = cluster.readiness();
-        if (!health.ok()) {
+        boolean isStale = !health.ok() && cluster.hasLostLeader();
+        if (isStale) {
             LOG.warn("a snapshot for etcd may lack the latest writes, as this node is {}", health.reason());
         }
         Authorization authorization = request.authorization();
-        return backups.begin(health.ok() ? Consistency.LINEARIZABLE : Consistency.STALE, request.timeout())
+        return backups.begin(isStale ? Consistency.STALE : Consistency.LINEARIZABLE, request.timeout())
                 .thenApply(backup -> BackupAnswer.allowed(backup, authorization))
                 .thenApply(backup -> new Response(200, Map.of(), mediaType, new Body.Pushed(exchange -> {
                     if (mediaType.equals(GrpcMessages.MEDIA_TYPE)) {
