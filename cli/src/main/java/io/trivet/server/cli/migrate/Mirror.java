@@ -268,11 +268,12 @@ final class Mirror implements AutoCloseable {
             if (!status.hasSource() || !status.getPosition().equals(from)) {
                 forget();
             }
-        } else if (send(
-                MigrationRequest.newBuilder()
-                        .setFollow(MigrationRequest.Follow.newBuilder().addAllChanges(records)),
-                at(reached, null))) {
+        } else {
             leases.copyNew(records);
+            send(
+                    MigrationRequest.newBuilder()
+                            .setFollow(MigrationRequest.Follow.newBuilder().addAllChanges(records)),
+                    at(reached, null));
         }
     }
 
