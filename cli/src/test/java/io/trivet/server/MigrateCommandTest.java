@@ -128,6 +128,27 @@ class MigrateCommandTest {
         requireRefusal("a migration into it was finished at revision", finish());
     }
 
+    /** etcd may be lost at any moment, and a restore of the copy would then let the record expire at once. */
+    @Test
+    void when_aRecordIsFollowed_then_itsLeaseHasItsTtlAlready() throws Exception {
+        CompletableFuture<Run> following =
+                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        awaitEqual();
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        for (int lease = 100; lease < 130; lease++) {
+            call(etcd, "lease/grant", "{'ID':" + lease + ",'TTL':600}");
+            call(etcd, "kv/put", "{'key':'bG9jaw==','lease':" + lease + "}");
+            JsonNode copy;
+            do {
+                assertTrue(System.nanoTime() < end, "the copy does not follow");
+                copy = call(node, "lease/timetolive", "{'ID':" + lease + ",'keys':true}");
+            } while (copy.path("keys").isEmpty());
+            assertEquals(600, copy.path("grantedTTL").asLong());
+        }
+        assertEquals(0, finish().code);
+        assertEquals(0, following.get(1, TimeUnit.MINUTES).code);
+    }
+
     @Test
     void when_anotherCommandAborts_then_theFirstDoesNotTakeThatForAFinish() throws Exception {
         CompletableFuture<Run> following =
@@ -178,6 +199,8 @@ class MigrateCommandTest {
         assertEquals(503, node.send("PUT", "/v1/kv/own", "x").statusCode());
 
         assertEquals(503, node.send("GET", "/v1/snapshot", null).statusCode());
+        Run saved = run("snapshot", "save", folder.resolve("part").toString(), "--data-dir=" + node.crashImage());
+        assertTrue(saved.code != 0 && saved.err.contains("only a part of etcd's keys"), saved::toString);
 
         assertEquals(0, migrate("--abort").code);
         assertTrue(call(node, "kv/range", ALL).path("kvs").isEmpty());
@@ -234,6 +257,7 @@ class MigrateCommandTest {
 
     @Test
     void when_aSnapshotOfEtcdIsRestored_then_itsRecordsAreThereAndAWatchBeginsAtOnce() throws Exception {
+        call(etcd, "auth/user/add", "{'name':'ann','password':'a'}");
         Path file = folder.resolve("snapshot.db");
         try (OutputStream out = Files.newOutputStream(file)) {
             for (String line : etcd.send("POST", "/v3/maintenance/snapshot", "{}")
@@ -253,6 +277,7 @@ class MigrateCommandTest {
         Run restored =
                 run("restore", file.toString(), "--config", node.configFile().toString(), "--move-aside");
         assertEquals(0, restored.code, restored::toString);
+        assertTrue(restored.out.contains("authentication is off in this file"), restored::toString);
         node.start();
         node.awaitReady();
 

@@ -4,6 +4,7 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.Migration;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.function.Function;
@@ -51,6 +52,12 @@ public record Verification(Restorable backup, AuditReport audit, String content)
                     Kind.NOT_A_BACKUP,
                     "the store in " + file + " is not the one that "
                             + (backup.file() instanceof TrivetBackup ? "its manifest" : "its history") + " describes",
+                    null);
+        }
+        if (Migration.isPartial(backup.store().migration())) {
+            throw new BackupException(
+                    Kind.NOT_A_BACKUP,
+                    file + " has only a part of etcd's keys: migrate had not copied all of them",
                     null);
         }
         return audit;

@@ -120,6 +120,9 @@ final class RestoreCommand implements Callable<Integer> {
                         "users: %d, roles: %d, as they were then; --drop-tokens leaves the users out%n",
                         result.tokens(),
                         etcd.summary().roles());
+                if (!etcd.summary().authEnabled()) {
+                    out.println("authentication is off in this file; etcdctl auth enable turns it on");
+                }
             }
             if (!etcd.hasDigest()) {
                 out.println("the file has no digest, so damage may go unnoticed; it may lack etcd's last writes");

@@ -120,7 +120,7 @@ public final class EtcdFile {
      *
      * @param keys empty if etcd was in the middle of a compaction: only a store of all keys tells then
      */
-    public record Summary(long revision, OptionalLong keys, long leases, int users, int roles) {}
+    public record Summary(long revision, OptionalLong keys, long leases, int users, int roles, boolean authEnabled) {}
 
     /** Reads all rows. A compaction leaves one version of each key, and each later one tells whether it makes or deletes a key. */
     public Summary summary() throws IOException {
@@ -137,7 +137,13 @@ public final class EtcdFile {
         StoredAccounts accounts = accounts();
         OptionalLong keys =
                 compaction(COMPACTION_BEGUN) > compacted ? OptionalLong.empty() : OptionalLong.of(keysAndLeases[0]);
-        return new Summary(revision, keys, keysAndLeases[1], accounts.getUsersCount(), accounts.getRolesCount());
+        return new Summary(
+                revision,
+                keys,
+                keysAndLeases[1],
+                accounts.getUsersCount(),
+                accounts.getRolesCount(),
+                accounts.getEnabled());
     }
 
     /** 0 before the first. */

@@ -19,9 +19,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A store as a snapshot that etcd restores: an {@link EtcdFile} that is compacted to its revision. One thread. */
 public final class EtcdSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdSnapshot.class);
+
     private final RecordsByRevision store;
     private final StoredAccounts accounts;
     private final long accountsRevision;
@@ -32,6 +36,10 @@ public final class EtcdSnapshot {
         this.store = store;
         Accounts all = store.accounts();
         this.accounts = EtcdAccounts.stored(all);
+        if (all.isOn() && !accounts.getEnabled()) {
+            LOG.warn(
+                    "authentication is off in a snapshot for etcd, as etcd cannot use the password of root; set it again");
+        }
         this.accountsRevision = all.revision();
         this.layout = BoltWriter.measure(this::buckets);
     }

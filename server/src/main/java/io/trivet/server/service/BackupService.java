@@ -115,8 +115,7 @@ public final class BackupService implements AutoCloseable {
     }
 
     private void requireWhole() {
-        Migration migration = store.migration();
-        if (migration != null && migration.nextKey() != null) {
+        if (Migration.isPartial(store.migration())) {
             empty();
             throw FailureException.unavailable(
                     Failure.Cause.MIGRATING, "there is no backup until all keys of etcd are copied");

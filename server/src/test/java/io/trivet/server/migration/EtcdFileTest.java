@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files of etcd, as {@link EtcdSnapshot} writes them. EtcdSnapshotIT has those of a real etcd. */
+/** Files of etcd, as {@link EtcdSnapshot} writes them. MigrateIT has those of a real etcd. */
 class EtcdFileTest {
     private static final StoreOptions SMALL = new StoreOptions(1 << 20, 1 << 20, 1 << 20);
     private static final int KEYS = 400;
@@ -135,7 +135,7 @@ class EtcdFileTest {
             assertEquals(60_000, first.view(view -> view.lease(LEASE)).expiry().ttlMillis());
             assertArrayEquals(first.view(StoreView::digest), second.view(StoreView::digest));
             assertEquals(
-                    new EtcdFile.Summary(revision, OptionalLong.of(RECORDS.size()), 1, 0, 0),
+                    new EtcdFile.Summary(revision, OptionalLong.of(RECORDS.size()), 1, 0, 0, false),
                     new EtcdFile(channel).summary());
         }
     }
@@ -212,9 +212,11 @@ class EtcdFileTest {
             ByteBuffer file = ByteBuffer.wrap(Arrays.copyOf(snapshot, snapshot.length - EtcdFile.DIGEST_BYTES))
                     .order(ByteOrder.LITTLE_ENDIAN);
             short count = file.getShort(4096 * page + 10);
-            if (file.getLong(4096 * page) == page && count > 12) { // of the records
-                file.putShort(4096 * page + 10, (short) (count - 1));
-                assertThrows(EtcdFileException.class, () -> read(file.array()));
+            if (file.getLong(4096 * page) == page && count > 0) {
+                for (int fewer : new int[] {count - 1, 0}) {
+                    file.putShort(4096 * page + 10, (short) fewer);
+                    assertThrows(EtcdFileException.class, () -> read(file.array()), "page " + page);
+                }
             }
         }
     }

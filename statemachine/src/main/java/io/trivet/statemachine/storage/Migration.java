@@ -50,7 +50,11 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
 
     /** Whether records may change without a new revision. */
     public static boolean isCopying(RowSource rows) {
-        Migration migration = of(rows);
+        return isPartial(of(rows));
+    }
+
+    /** Whether there is a migration, and it has not copied all keys yet. */
+    public static boolean isPartial(@Nullable Migration migration) {
         return migration != null && migration.nextKey != null;
     }
 
