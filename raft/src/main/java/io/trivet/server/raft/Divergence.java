@@ -83,7 +83,7 @@ final class Divergence implements DivergenceCheck.Log {
 
     @Override
     public @Nullable LogEntry entry(long index) {
-        return storage.log().getEntry(index);
+        return storage.log().soundEntry(index);
     }
 
     /** JRaft cannot take back its own entries either, but it forgets at a restart that it has applied them. */

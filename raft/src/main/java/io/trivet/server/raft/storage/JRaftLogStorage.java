@@ -250,6 +250,13 @@ public final class JRaftLogStorage implements LogStorage {
         return appendEntries(List.of(entry)) == 1;
     }
 
+    /** The entry at an index; null if there is none, or it cannot be read. */
+    public @Nullable LogEntry soundEntry(long index) {
+        LogEntry entry = getEntry(index);
+        return entry instanceof Damaged ? null : entry;
+    }
+
+    /** For JRaft alone, as it may return {@link Damaged}. */
     @Override
     public @Nullable LogEntry getEntry(long index) {
         LogEntry last = newest;
@@ -262,6 +269,7 @@ public final class JRaftLogStorage implements LogStorage {
             LOG.error("cannot read index {} of the raft log: {}", index, Disk.reason(e));
             if (e instanceof DamagedLogException || Disk.isUnreadable(e)) {
                 health.damaged(Damage.of(Damage.Kind.LOG, "the raft log cannot be read: " + Disk.reason(e)));
+                return new Damaged(index);
             }
             return null;
         }
@@ -280,7 +288,7 @@ public final class JRaftLogStorage implements LogStorage {
     @Override
     @SuppressWarnings("deprecation") // JRaft deprecates it, but its interface still has it
     public long getTerm(long index) {
-        LogEntry entry = getEntry(index);
+        LogEntry entry = soundEntry(index);
         return entry == null ? 0 : entry.getId().getTerm();
     }
 
@@ -346,6 +354,22 @@ public final class JRaftLogStorage implements LogStorage {
             log().close();
         } catch (IOException e) {
             LOG.warn("cannot close the raft log: {}", Disk.reason(e));
+        }
+    }
+
+    /**
+     * Stands for an entry that cannot be read, and has JRaft end the node. JRaft would take null for term 0, and report no error: a
+     * follower would see a conflict with its leader, and a leader would keep the lock of a replicator for ever.
+     */
+    private static final class Damaged extends LogEntry {
+        Damaged(long index) {
+            super(EntryType.ENTRY_TYPE_UNKNOWN);
+            getId().setIndex(index);
+        }
+
+        @Override
+        public boolean isCorrupted() {
+            return true;
         }
     }
 

@@ -103,7 +103,7 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public @Nullable LogEntry entry(long index) {
-        return log().getEntry(index);
+        return log().soundEntry(index);
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.CommitIndex;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
@@ -125,7 +124,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
     }
 
     /** The log, once JRaft has opened it. */
-    public LogStorage log() {
+    public JRaftLogStorage log() {
         return parts.log();
     }
 

@@ -15,8 +15,10 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.metrics.Metrics;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,6 +105,20 @@ class JRaftLogStorageTest {
         clock.advance(Duration.ofMillis(1));
         log.appendEntries(List.of(entry(4)));
         assertNull(log.getEntry(1));
+        log.shutdown();
+    }
+
+    /** JRaft takes a missing entry for one of term 0, and reports no error. */
+    @Test
+    void when_anEntryIsDamaged_then_jraftGetsItAsCorruptedAndNotAsMissing() throws IOException {
+        JRaftLogStorage log = open();
+        log.appendEntries(List.of(entry(1), entry(2)));
+        Path segment = folder.resolve("0000000001.segment");
+        Files.write(segment, new byte[(int) Files.size(segment)]);
+        assertNotNull(log.getEntry(1));
+        assertTrue(log.getEntry(1).isCorrupted());
+        assertNull(log.soundEntry(1));
+        assertNull(log.getEntry(3));
         log.shutdown();
     }
 
