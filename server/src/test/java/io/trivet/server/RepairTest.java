@@ -425,6 +425,7 @@ class RepairTest {
         cluster.stop(2);
         put(0, "k", "the last value");
         cluster.stop(0);
+        awaitReadiness(1, "no leader is known"); // as the leader it would read the entry before the scrub does
         Path log = find(1, "raft/log", ".segment");
         byte[] bytes = Files.readAllBytes(log);
         Arrays.fill(

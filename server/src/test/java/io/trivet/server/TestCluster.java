@@ -1,5 +1,7 @@
 package io.trivet.server;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.statemachine.command.Level;
@@ -7,6 +9,7 @@ import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,9 +111,13 @@ final class TestCluster implements AutoCloseable {
         return RawHttp.exchange(port(node), request + "Content-Length: " + body.length() + "\r\n\r\n" + body);
     }
 
-    /** Stops a node in order. */
+    /** Stops a node in order. A stop that hangs ignores the interrupt of the test's own time limit. */
     void stop(int node) {
-        nodes.get(node).close();
+        closeInTime(nodes.get(node));
+    }
+
+    private static void closeInTime(Node node) {
+        assertTimeoutPreemptively(Duration.ofMinutes(2), node::close);
     }
 
     Path data(int node) {
@@ -154,6 +161,6 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.parallelStream().forEach(Node::close);
+        nodes.parallelStream().forEach(TestCluster::closeInTime);
     }
 }
