@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -524,11 +523,7 @@ class BackupCommandTest {
         try (TestCluster cluster = new TestCluster(folder)) {
             cluster.stop(1);
             cluster.stop(2);
-            long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-            while (!cluster.ask(0, "GET", "/readyz", "").text().contains("no leader is known")) {
-                assertTrue(System.nanoTime() < end, "it still knows a leader");
-                Thread.sleep(50);
-            }
+            Eventually.holds(() -> cluster.ask(0, "GET", "/readyz", "").text().contains("no leader is known"));
             assertEquals(200, cluster.ask(0, "POST", snapshot, "{}").status());
 
             cluster.stop(0);

@@ -11,6 +11,7 @@ import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.cli.Main;
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -97,11 +98,7 @@ class MigrateCommandTest {
     }
 
     private void awaitEqual() throws Exception {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!content(etcd).equals(content(node))) {
-            assertTrue(System.nanoTime() < end, "the copy does not follow");
-            Thread.sleep(50);
-        }
+        Eventually.holds(() -> content(etcd).equals(content(node)));
     }
 
     @Test
@@ -139,7 +136,7 @@ class MigrateCommandTest {
             call(etcd, "lease/grant", "{'ID':" + lease + ",'TTL':600}");
             call(etcd, "kv/put", "{'key':'bG9jaw==','lease':" + lease + "}");
             JsonNode copy;
-            do {
+            do { // without a pause, which would miss a TTL that is wrong for one step
                 assertTrue(System.nanoTime() < end, "the copy does not follow");
                 copy = call(node, "lease/timetolive", "{'ID':" + lease + ",'keys':true}");
             } while (copy.path("keys").isEmpty());
