@@ -26,10 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands of docs/etcd.md. */
+/** The commands of docs/etcd.md and docs/move-from-etcd.md. */
 @Tag("release:etcd-clients")
 class EtcdPageIT {
     private static final String PAGE = "docs/etcd.md";
+    private static final String MOVE = "docs/move-from-etcd.md";
     private static final String ROOT = "--user=root:secret";
     private static final String ANN = "--user=ann:annas";
 
@@ -81,7 +82,7 @@ class EtcdPageIT {
             Etcd.etcdctl(node, "del", "shop/8", ANN);
 
             Path back = Files.createDirectory(folder.resolve("back"));
-            Page.section(PAGE, "Back to etcd")
+            Page.section(MOVE, "Back to etcd")
                     .replace("etcdutl", "etcdctl") // which etcd 3.4 does not have
                     .replace("/var/lib/etcd-new", back + "/etcd")
                     .replace("trivet.db", back + "/trivet.db")
@@ -215,7 +216,7 @@ class EtcdPageIT {
     }
 
     private static void finish(URI from, URI to, String user) {
-        Page.section(PAGE, "Move from etcd")
+        Page.section(MOVE, "Migrate")
                 .run(1, Map.of("OLD", from.toString(), "NEW", to.toString(), "ETCDCTL_USER", user), Clusters.PATIENCE);
     }
 }
