@@ -25,7 +25,7 @@ export function helpView() {
     try {
       const sections = sectionsOf(await readManual())
       hasFailed = false
-      content.replaceChildren(...(sections.find(section => section.anchor === wanted) ?? sections[0]).blocks)
+      content.replaceChildren(...(sections.find(section => section.anchors.includes(wanted)) ?? sections[0]).blocks)
       content.firstChild.focus({ preventScroll: true })
       scrollTo(0, 0)
     } catch (problem) {

@@ -4,18 +4,23 @@ import { element } from './dom.js'
 import { link } from './route.js'
 
 const BLOCK = /^```[^]*?^```|^#+ .*|^.+(?:\n(?!```|#+ |- ).+)*(?:\n- .+(?:\n(?!```).+)*)?/gm
+const FORMER_ANCHOR = /^<a id="([\w-]+)"><\/a>$/
 const ITEM = /^(?:-|\d+\.) /m
 const INLINE = /`([^`]+)`|\*\*(.+?)\*\*|\[([^\]]+)\]\(([^)]+)\)|[^][^`*[]*/g
 
-/** Each heading with what follows it: its `anchor`, as GitHub makes it, and `blocks`. */
+/** Each heading with what follows it: its `blocks`, and its `anchors`: GitHub's, and that of each `<a id>` before it. */
 export function sectionsOf(markdown) {
   const sections = []
+  let formerAnchors = []
   for (const [text] of markdown.matchAll(BLOCK)) {
     const [, title] = /^#+ (.*)/.exec(text) ?? []
-    if (!title) sections.at(-1).blocks.push(block(text))
+    const [, formerAnchor] = FORMER_ANCHOR.exec(text) ?? []
+    if (formerAnchor) formerAnchors.push(formerAnchor)
+    else if (!title) sections.at(-1).blocks.push(block(text))
     else {
       const anchor = title.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-')
-      sections.push({ anchor, blocks: [element('h1', { tabindex: '-1' }, inline(title))] })
+      sections.push({ anchors: [anchor, ...formerAnchors], blocks: [element('h1', { tabindex: '-1' }, inline(title))] })
+      formerAnchors = []
     }
   }
   return sections

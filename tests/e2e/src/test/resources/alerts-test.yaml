@@ -51,7 +51,7 @@ tests:
           - exp_labels: {severity: critical, instance: a, listener: http}
             exp_annotations:
               summary: The http certificate of a has expired, so new connections fail
-              runbook: docs/troubleshooting.md#a-certificate-ends
+              runbook: docs/troubleshooting.md#a-certificate-expires
 
   - name: no backup is saved any more
     interval: 1m
@@ -283,7 +283,7 @@ tests:
           - exp_labels: {severity: warning, instance: b, listener: raft}
             exp_annotations:
               summary: The raft certificate of b expires in 1d 0h 0m 0s
-              runbook: docs/troubleshooting.md#a-certificate-ends
+              runbook: docs/troubleshooting.md#a-certificate-expires
 
   - name: a node that is damaged for ten minutes and has a repair of nearly three days ago, and one that differs
     interval: 1m

@@ -279,6 +279,16 @@ class BrowserTest {
     }
 
     @Test
+    void when_aHeadingKeepsItsFormerAnchor_then_thatLeadsThereAndIsNotShown() {
+        browser.open(node.uri("/ui/#help?section=a-certificate-ends"));
+        browser.see("A certificate expires");
+        browser.click("All topics");
+        browser.click("backups"); // the section that the tag follows
+        browser.see("Save one now");
+        assertEquals("-1", browser.run("return document.body.textContent.indexOf('<a id')"));
+    }
+
+    @Test
     void when_tokensAreOn_then_thePageAsksForOne() throws Exception {
         String secret = "a-secret-of-32-characters-or-more";
         try (TestNode locked = new TestNode(folder.resolve("locked"), "auth.root_token=" + secret)) {

@@ -16,7 +16,7 @@ import java.util.List;
 /** All alerts. Nodes evaluate this table, and {@code AlertsFileTest} writes {@code conf/alerts.yaml} from it. */
 final class AlertRules {
     private static final String SPACE = "Space is short";
-    private static final String CERTIFICATE = "A certificate ends";
+    private static final String CERTIFICATE = "A certificate expires";
     private static final String SLOW = "Everything is slow";
     private static final String AUDIT = "The audit log fails";
 
