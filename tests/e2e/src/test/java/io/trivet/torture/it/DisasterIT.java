@@ -15,11 +15,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two of three machines are destroyed, and the commands of docs/backup.md bring the cluster back from the third. */
+/** Two of three machines are destroyed, and the commands of docs/takeover.md bring the cluster back from the third. */
 @Tag("release:backup")
 class DisasterIT {
 
-    private static final String PAGE = "docs/backup.md";
+    private static final String PAGE = "docs/takeover.md";
     private static final String SECTION = "Only disks are left";
     private static final int SAVE = 0;
     private static final int RESTORE = 1;

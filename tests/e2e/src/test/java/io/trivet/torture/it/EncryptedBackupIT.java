@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of docs/operations.md for encrypted backups, with a folder in place of an object store. */
+/** The commands of docs/backup.md for encrypted backups, with a folder in place of an object store. */
 @Tag("release:backup")
 class EncryptedBackupIT {
-    private static final Page PAGE = Page.section("docs/operations.md", "Encrypted backups");
+    private static final Page PAGE = Page.section("docs/backup.md", "Encrypted backups");
 
     @Test
     void when_aBackupIsEncryptedOnItsWay_then_theKeyReadsIt_andAFailureIsTold(@TempDir Path folder) throws Exception {

@@ -16,6 +16,9 @@ public record Page(List<String> blocks) {
     private static final String BEGIN = "```sh";
     private static final String END = "```";
 
+    /** How a line calls the installed package; tests have the checkout, and only one user. */
+    private static final String INSTALLED = "(?m)^(sudo (-u trivet )?)?trivet ";
+
     /** The {@code sh} blocks below a heading, up to the next heading of the same level. */
     public static Page section(String file, String heading) {
         List<String> blocks = new ArrayList<>();
@@ -55,7 +58,7 @@ public record Page(List<String> blocks) {
 
     /** Runs a block, from 0, with the variables that the page tells to set. Returns what it prints. */
     public String run(int number, Map<String, String> variables, Duration limit) {
-        String block = blocks.get(number);
+        String block = blocks.get(number).replaceAll(INSTALLED, "bin/trivet ");
         System.out.println("  $ " + block.strip().replace("\n", "\n  $ "));
         Tool tool = Tool.run(limit, variables, List.of("bash", "-euo", "pipefail", "-c", block));
         String output = tool.checked().output().strip();

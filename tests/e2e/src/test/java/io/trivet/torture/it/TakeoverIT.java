@@ -45,7 +45,7 @@ class TakeoverIT {
     @Tag("release:takeover")
     void when_aSiteIsCutOffAndKilled_then_theOtherLacksOnlyTheLastWrites(@TempDir Path folder) throws IOException {
         assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
-        Page disaster = Page.section("docs/backup.md", "Disaster: the majority is gone");
+        Page disaster = Page.section("docs/takeover.md", "Take over");
         assertEquals(1, disaster.blocks().size(), "blocks of commands in the section");
         String name = "takeover-two-sites";
         long seed = Seed.announce("TakeoverIT").value();
