@@ -3,9 +3,11 @@ package io.trivet.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.Integrity;
 import io.trivet.client.admin.LeaseStatus;
+import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
@@ -53,24 +55,29 @@ final class AdminJson {
                 json.path("name").asText(),
                 json.path("severity").asText(),
                 json.path("firing").asBoolean(),
+                Instant.parse(json.path("since").asText()),
+                json.path("member").textValue(),
+                json.path("title").asText(),
                 json.path("summary").asText(),
                 json.path("section").asText());
     }
 
     private static ClusterStatus.Member member(JsonNode json) {
         JsonNode behind = json.path("behind_seconds");
+        String role = json.path("role").asText();
+        boolean observer = json.path("observer").asBoolean();
         return new ClusterStatus.Member(
                 json.path("id").asText(),
                 json.path("raft").asText(),
                 json.path("http").asText(),
-                json.path("role").asText(),
+                role,
                 json.path("applied_index").asLong(),
                 json.path("committed_index").asLong(),
                 json.path("lag").asLong(),
                 json.path("version").asText(""),
                 json.path("level").asInt(),
                 json.path("shortage").asText(""),
-                json.path("observer").asBoolean(),
+                observer,
                 json.path("loaded_bytes").asLong(),
                 json.path("total_bytes").asLong(),
                 behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null,
@@ -78,7 +85,8 @@ final class AdminJson {
                 new Integrity(
                         json.path("damaged").asBoolean(),
                         json.has("check") ? check(json.path("check")) : null,
-                        json.has("repair") ? repair(json.path("repair")) : null));
+                        json.has("repair") ? repair(json.path("repair")) : null),
+                json.path("votes").asBoolean(!observer && !role.equals("learner"))); // older nodes omit it
     }
 
     private static Integrity.Check check(JsonNode json) {
@@ -131,21 +139,120 @@ final class AdminJson {
                 Json.millis(json.path("remaining").textValue()));
     }
 
-    static NodeLoad load(Answer answer) {
-        JsonNode json = Json.body(answer);
+    static NodeLoad load(JsonNode json) {
         return new NodeLoad(
                 json.path("node").asText(),
-                all(
-                        json.path("clients"),
-                        client -> new NodeLoad.Client(
-                                client.path("address").asText(),
-                                client.path("token_name").asText(""),
-                                client.path("requests_per_second").asDouble())),
-                all(
-                        json.path("prefixes"),
-                        prefix -> new NodeLoad.Prefix(
-                                Json.key(prefix, "prefix"),
-                                prefix.path("requests_per_second").asDouble())));
+                all(json.path("clients"), AdminJson::client),
+                all(json.path("prefixes"), AdminJson::prefix),
+                all(json.path("refused_clients"), AdminJson::client),
+                all(json.path("slow_requests"), AdminJson::slowRequest),
+                Json.instant(json.path("time").textValue()));
+    }
+
+    private static NodeLoad.Client client(JsonNode json) {
+        return new NodeLoad.Client(
+                json.path("address").asText(),
+                json.path("token_name").asText(""),
+                json.path("requests_per_second").asDouble());
+    }
+
+    private static NodeLoad.Prefix prefix(JsonNode json) {
+        return new NodeLoad.Prefix(
+                Json.key(json, "prefix"), json.path("requests_per_second").asDouble());
+    }
+
+    private static NodeLoad.SlowRequest slowRequest(JsonNode json) {
+        Map<String, Duration> waits = new HashMap<>();
+        JsonNode millis = json.path("waits");
+        millis.fieldNames()
+                .forEachRemaining(cause ->
+                        waits.put(cause, Duration.ofMillis(millis.path(cause).asLong())));
+        return new NodeLoad.SlowRequest(
+                Instant.parse(json.path("time").asText()),
+                json.path("method").asText(),
+                json.path("route").asText(),
+                json.path("status").asInt(),
+                json.path("address").asText(),
+                json.path("token_name").asText(""),
+                optionalKey(json, "key"),
+                optionalKey(json, "prefix"),
+                optionalKey(json, "start"),
+                Duration.ofMillis(json.path("millis").asLong()),
+                Map.copyOf(waits));
+    }
+
+    static ClusterHistory history(JsonNode json) {
+        List<Instant> times = all(json.path("times"), time -> Instant.ofEpochMilli(time.asLong()));
+        return new ClusterHistory(
+                json.path("node").asText(),
+                Instant.ofEpochMilli(json.path("now").asLong()),
+                Duration.ofSeconds(json.path("interval_seconds").asLong()),
+                all(json.path("leaders"), AdminJson::leaderChange),
+                all(json.path("members"), member -> memberHistory(member, times)));
+    }
+
+    private static ClusterHistory.LeaderChange leaderChange(JsonNode json) {
+        return new ClusterHistory.LeaderChange(
+                Instant.ofEpochMilli(json.path("time").asLong()),
+                json.path("leader").asText(),
+                json.path("term").asLong());
+    }
+
+    /** The API has one array per metric, parallel to the times. */
+    private static ClusterHistory.Member memberHistory(JsonNode json, List<Instant> times) {
+        List<ClusterHistory.Sample> samples = new ArrayList<>();
+        for (int i = 0; i < times.size(); i++) {
+            JsonNode answered = json.path("answered").path(i);
+            if (answered.isBoolean()) { // null while it was not a member
+                samples.add(new ClusterHistory.Sample(
+                        times.get(i),
+                        answered.asBoolean(),
+                        metric(json, "requests_per_second", i),
+                        metric(json, "read_seconds", i),
+                        metric(json, "write_seconds", i),
+                        metric(json, "sync_seconds", i),
+                        metric(json, "syncs_per_second", i),
+                        metric(json, "memory_bytes", i),
+                        metric(json, "free_bytes", i),
+                        metric(json, "behind_seconds", i)));
+            }
+        }
+        return new ClusterHistory.Member(json.path("id").asText(), List.copyOf(samples));
+    }
+
+    private static double metric(JsonNode json, String name, int index) {
+        JsonNode value = json.path(name).path(index);
+        return value.isNumber() ? value.asDouble() : Double.NaN;
+    }
+
+    static LockList locks(JsonNode json) {
+        return new LockList(
+                json.path("revision").asLong(),
+                all(json.path("locks"), AdminJson::lock),
+                json.path("more").asBoolean(),
+                json.path("complete").asBoolean());
+    }
+
+    private static LockList.Entry lock(JsonNode json) {
+        return new LockList.Entry(
+                json.path("kind").asText(),
+                Json.key(json, "key"),
+                lockClient(json.path("holder")),
+                json.path("waiting").asLong(),
+                all(json.path("waiters"), AdminJson::lockClient));
+    }
+
+    private static LockList.Client lockClient(JsonNode json) {
+        String value = Json.key(json, "value");
+        return new LockList.Client(
+                value,
+                json.path("value_bytes").asLong(Keys.bytes(value).length),
+                json.path("token").asLong(),
+                Json.instant(json.path("since").textValue()),
+                Json.instant(json.path("asked").textValue()),
+                Json.instant(json.path("modified").textValue()),
+                Json.millis(json.path("remaining").textValue()),
+                json.path("lease").textValue());
     }
 
     static <T> List<T> all(JsonNode list, Function<JsonNode, T> type) {
@@ -166,11 +273,17 @@ final class AdminJson {
                 json.path("id").asText(),
                 json.path("name").asText(),
                 all(json.path("allow"), AdminJson::permission),
-                Json.millis(json.path("remaining").textValue()));
+                Json.millis(json.path("remaining").textValue()),
+                all(json.path("roles"), JsonNode::asText));
     }
 
     private static Permission permission(JsonNode json) {
-        return new Permission(json.path("access").asText(), optionalKey(json, "key"), optionalKey(json, "prefix"));
+        return new Permission(
+                json.path("access").asText(),
+                optionalKey(json, "key"),
+                optionalKey(json, "prefix"),
+                optionalKey(json, "start"),
+                optionalKey(json, "end"));
     }
 
     private static @Nullable String optionalKey(JsonNode json, String name) {
@@ -181,6 +294,9 @@ final class AdminJson {
         ObjectNode json = Json.object();
         ArrayNode allow = json.putArray("allow");
         for (Permission permission : permissions) {
+            if (permission.start() != null || permission.end() != null) {
+                throw new IllegalArgumentException("a token can be allowed keys and prefixes, but not ranges");
+            }
             ObjectNode entry = allow.addObject().put("access", permission.access());
             if (permission.key() != null) {
                 Json.put(entry, "key", permission.key());

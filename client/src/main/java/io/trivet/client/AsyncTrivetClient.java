@@ -2,8 +2,10 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
+import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
@@ -19,6 +21,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +47,7 @@ public final class AsyncTrivetClient {
     private static final String TAKEOVER = CLUSTER + "/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
     private static final String LEASES = "/v1/leases";
+    private static final String LOCKS = "/v1/locks";
     private static final String SNAPSHOT = "/v1/snapshot";
     private static final String TOKENS = "/v1/auth/tokens";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -155,12 +159,12 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Page> list(Range range, Consumer<ListOptions> options) {
         ListOptions chosen = filled(new ListOptions(), options);
-        Call call = read(range, chosen);
+        Call call = rangeRead(RECORDS, range, chosen);
         return transport.send(call, answer -> page(answer, chosen.limit()));
     }
 
-    private Call read(Range range, ReadOptions<?> options) {
-        Call call = new Call(Kind.READ, "GET", RECORDS, options.timeoutOr(timeout));
+    private Call rangeRead(String path, Range range, ReadOptions<?> options) {
+        Call call = new Call(Kind.READ, "GET", path, options.timeoutOr(timeout));
         range.forEach((name, bound) -> call.query(name, Keys.bytes(bound)));
         options.addTo(call);
         return call;
@@ -190,7 +194,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<Long> count(Range range, Consumer<ReadOptions<?>> options) {
         ReadOptions<?> chosen = new GetOptions();
         options.accept(chosen);
-        return transport.send(read(range, chosen).query("count_only", "true"), answer -> {
+        return transport.send(rangeRead(RECORDS, range, chosen).query("count_only", "true"), answer -> {
             expect(answer, 200);
             return Json.body(answer).path("count").asLong();
         });
@@ -225,12 +229,18 @@ public final class AsyncTrivetClient {
         return find(LEASES, id, "lease_not_found", AdminJson::lease);
     }
 
+    /** A second renewal does no harm, so the call is retried. */
+    public CompletableFuture<Boolean> renewLease(String id) {
+        Call call = new Call(Kind.REPEATABLE_WRITE, "POST", LEASES + "/" + Json.path(id) + "/keepalive", timeout);
+        return transport.send(call, answer -> wasThere(answer, "lease_not_found"));
+    }
+
     public CompletableFuture<Boolean> endLease(String id) {
         Call call = write("DELETE", LEASES + "/" + Json.path(id), new WriteOptions());
         return transport.send(call, answer -> wasThere(answer, "lease_not_found"));
     }
 
-    /** @param otherwise the code that says that there was nothing to end */
+    /** @param otherwise the code that says that there was nothing to end or renew */
     private static boolean wasThere(Answer answer, String otherwise) {
         return !answer.code().equals(otherwise) && done(answer).status() > 0;
     }
@@ -256,6 +266,11 @@ public final class AsyncTrivetClient {
     /** Cancelling the future gives up the place in the queue. */
     public CompletableFuture<Optional<Lock>> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
         return new LockRequest(transport, key, filled(new LockOptions(), options), wait, timeout).send();
+    }
+
+    public CompletableFuture<LockList> locks(Range range, Consumer<LockListOptions> options) {
+        Call call = rangeRead(LOCKS, range, filled(new LockListOptions(), options));
+        return transport.send(call, answer -> AdminJson.locks(Json.body(done(answer))));
     }
 
     public CompletableFuture<ClusterStatus> status() {
@@ -325,7 +340,20 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<NodeLoad> load() {
         Call call = new Call(Kind.READ, "GET", "/v1/load", timeout).withoutTimeoutParameter();
-        return transport.send(call, answer -> AdminJson.load(done(answer)));
+        return transport.send(call, answer -> AdminJson.load(Json.body(done(answer))));
+    }
+
+    public CompletableFuture<List<NodeLoad>> clusterLoad() {
+        Call call = new Call(Kind.READ, "GET", CLUSTER + "/load", timeout).withoutTimeoutParameter();
+        return transport.send(
+                call, answer -> AdminJson.all(Json.body(done(answer)).path("nodes"), AdminJson::load));
+    }
+
+    public CompletableFuture<ClusterHistory> history(Instant after) {
+        Call call = new Call(Kind.READ, "GET", CLUSTER + "/history", timeout)
+                .withoutTimeoutParameter()
+                .query("after", String.valueOf(after.isBefore(Instant.EPOCH) ? 0 : after.toEpochMilli()));
+        return transport.send(call, answer -> AdminJson.history(Json.body(done(answer))));
     }
 
     public CompletableFuture<LogLevels> logLevels() {

@@ -57,12 +57,24 @@ public final class Operation<T> {
         return written(append, "prefix", prefix, options);
     }
 
+    /** The same with bytes. */
+    public static Operation<String> append(String prefix, byte[] value, Consumer<WriteOptions> options) {
+        Operation<String> append = new Operation<>("append", result -> Json.key(result, "key"));
+        Json.put(append.json, "value", value);
+        return written(append, "prefix", prefix, options);
+    }
+
     /** Adds to a number in decimal text, or to 0 where there is none; results in the sum. */
     public static Operation<Long> add(String key, long by) {
+        return add(key, by, o -> {});
+    }
+
+    /** The same with a TTL or a lease. */
+    public static Operation<Long> add(String key, long by, Consumer<WriteOptions> options) {
         Operation<Long> add =
                 new Operation<>("add", result -> result.path("value").asLong());
         add.json.put("by", by);
-        return written(add, "key", key, o -> {});
+        return written(add, "key", key, options);
     }
 
     private static <T> Operation<T> written(

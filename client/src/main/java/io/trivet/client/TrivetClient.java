@@ -1,7 +1,9 @@
 package io.trivet.client;
 
+import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
+import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
@@ -10,6 +12,7 @@ import io.trivet.client.admin.Token;
 import io.trivet.client.http.Transport;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -200,6 +203,11 @@ public final class TrivetClient implements AutoCloseable {
         return read(async.leaseStatus(id));
     }
 
+    /** Restarts the TTL of any client's lease, once; returns false if the lease no longer exists. */
+    public boolean renewLease(String id) {
+        return write(async.renewLease(id));
+    }
+
     /** Ends a lease of any client, and deletes its records; returns whether there was one. */
     public boolean endLease(String id) {
         return write(async.endLease(id));
@@ -218,6 +226,16 @@ public final class TrivetClient implements AutoCloseable {
     /** Waits so long for a lock, which may be no time at all; it is empty if another client still has it. */
     public Optional<Lock> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
         return write(async.tryLock(key, wait, options));
+    }
+
+    /** The first 100 locks and elections in a range that the token may read, with their holders and waiters. */
+    public LockList locks(Range range) {
+        return locks(range, o -> {});
+    }
+
+    /** The same with another limit, or as a stale read. */
+    public LockList locks(Range range, Consumer<LockListOptions> options) {
+        return read(async.locks(range, options));
     }
 
     /** The members, and who leads, as one node finds it. Each node is asked once, until one knows a leader. */
@@ -295,6 +313,21 @@ public final class TrivetClient implements AutoCloseable {
     /** What makes the load of the node that answers. */
     public NodeLoad load() {
         return read(async.load());
+    }
+
+    /** The load of the node that responds, followed by the last report of each other member. It needs no quorum. */
+    public List<NodeLoad> clusterLoad() {
+        return read(async.clusterLoad());
+    }
+
+    /** The metrics of all members and the leader changes of the last hour, as the node that responds has recorded them. */
+    public ClusterHistory history() {
+        return history(Instant.EPOCH);
+    }
+
+    /** The same, but only after this time. */
+    public ClusterHistory history(Instant after) {
+        return read(async.history(after));
     }
 
     /** The log levels of the node that answers. */

@@ -25,14 +25,17 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.Watch;
 import io.trivet.client.WatchEvent;
 import io.trivet.client.WatchEvent.Type;
+import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
+import io.trivet.client.admin.LockList;
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -317,11 +320,74 @@ class JavaClientTest {
     }
 
     @Test
+    void when_locksAreListed_then_theyHaveHoldersAndWaiters() throws Exception {
+        Range range = Range.prefix("listed/");
+        CompletableFuture<Optional<Lock>> next;
+        try (Lock first = client.lock("listed/a", o -> o.value("ann"));
+                Lock second = client.lock("listed/b", o -> o.value("x".repeat(300)))) {
+            next = client.async().tryLock("listed/a", Duration.ofMinutes(5), o -> o.value("bob"));
+            Eventually.holds(() -> client.locks(range).locks().get(0).waiting() == 1);
+            LockList all = client.locks(range);
+            assertTrue(all.complete());
+            assertFalse(all.more());
+            assertTrue(all.revision() >= second.token());
+            LockList.Entry lock = all.locks().get(0);
+            assertEquals("lock", lock.kind());
+            assertEquals("listed/a", lock.key());
+            assertEquals("ann", lock.holder().value());
+            assertEquals(first.token(), lock.holder().token());
+            assertEquals(List.of(new LockList.Client("bob", 3, 0, null, null, null, null, null)), lock.waiters());
+            assertEquals(300, all.locks().get(1).holder().valueBytes());
+
+            LockList limited = client.locks(range, o -> o.limit(1).stale());
+            assertEquals(1, limited.locks().size());
+            assertTrue(limited.more());
+        }
+        next.join().orElseThrow().close();
+        assertEquals(List.of(), client.locks(range).locks());
+    }
+
+    @Test
+    void when_aLeaseIsRenewedById_then_theResultSaysWhetherItExists() {
+        Lease lease = client.lease(Duration.ofMinutes(5));
+        assertTrue(client.renewLease(lease.id()));
+        lease.close();
+        assertFalse(client.renewLease(lease.id()));
+    }
+
+    @Test
+    void when_aTransactionAddsAndAppendsWithALease_then_bothRecordsHaveIt() {
+        try (Lease lease = client.lease(Duration.ofMinutes(5))) {
+            Operation<Long> add = Operation.add("attached/count", 2, o -> o.lease(lease));
+            Operation<String> append = Operation.append("attached/log/", NO_TEXT, o -> o.lease(lease));
+            TransactionResult result = client.transact(Transaction.when().then(add, append));
+            KeyValue appended = client.get(result.get(append)).orElseThrow();
+            assertArrayEquals(NO_TEXT, appended.value());
+            assertEquals(lease.id(), appended.lease());
+            assertEquals(lease.id(), client.get("attached/count").orElseThrow().lease());
+        }
+    }
+
+    /** The first sample takes ten seconds, so AdminJsonTest covers the samples. */
+    @Test
+    void when_theHistoryIsRequested_then_itHasTheMembers() {
+        String leader = client.status().leader(); // the monitor learns the members from a status
+        ClusterHistory history = client.history();
+        assertEquals(leader, history.node());
+        assertEquals(Duration.ofSeconds(10), history.interval());
+        assertEquals(leader, client.history(Instant.MIN).members().get(0).id());
+        ClusterHistory future = client.history(history.now().plus(Duration.ofHours(1)));
+        assertEquals(List.of(), future.leaders());
+        assertEquals(List.of(new ClusterHistory.Member(leader, List.of())), future.members());
+    }
+
+    @Test
     void when_theOperatorAsks_then_theClusterAnswers() throws Exception {
         assertEquals("solo", client.status().leader());
         assertEquals("http://127.0.0.1:" + node.port(), client.status().node().toString());
         ClusterStatus.Member member = client.status().members().get(0);
         assertEquals("leader", member.role());
+        assertTrue(member.votes());
         assertEquals(Level.NEWEST, member.level());
         assertEquals(
                 "unknown_member",

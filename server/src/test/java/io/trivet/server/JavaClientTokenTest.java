@@ -2,15 +2,22 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.client.Keys;
+import io.trivet.client.Lock;
+import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.client.admin.LockList;
+import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Token;
+import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,5 +87,37 @@ class JavaClientTokenTest {
                 assertNull(lasting.ttl());
             }
         }
+    }
+
+    @Test
+    void when_aTokenMayReadAPrefix_then_itSeesThoseLocksAndTheHistory_butNotTheLoad() throws Exception {
+        try (TestNode node = new TestNode(folder, "auth.root_token=" + ROOT)) {
+            node.awaitReady();
+            try (TrivetClient root = client(node, ROOT)) {
+                Eventually.holds(() -> root.status().level() == Level.NEWEST);
+                Token.Created made = root.createToken("billing", Permission.readPrefix("billing/"));
+                try (TrivetClient billing = client(node, made.secret());
+                        Lock visible = root.lock("billing/run");
+                        Lock hidden = root.lock("jobs/run")) {
+                    assertEquals(List.of(visible.key(), hidden.key()), lockedKeys(root));
+                    assertEquals(List.of(visible.key()), lockedKeys(billing));
+                    assertEquals("solo", billing.history().node());
+                    Eventually.holds(() -> {
+                        assertRefused("forbidden", billing::clusterLoad);
+                        return root.load().refusedClients().stream()
+                                .anyMatch(refused -> refused.tokenName().equals("billing"));
+                    });
+                    NodeLoad load = root.clusterLoad().get(0);
+                    assertEquals("solo", load.node());
+                    assertNotNull(load.time());
+                }
+            }
+        }
+    }
+
+    private static List<String> lockedKeys(TrivetClient client) {
+        return client.locks(Range.all()).locks().stream()
+                .map(LockList.Entry::key)
+                .toList();
     }
 }

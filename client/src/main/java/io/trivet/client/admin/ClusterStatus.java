@@ -2,6 +2,7 @@ package io.trivet.client.admin;
 
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +64,20 @@ public record ClusterStatus(
      * @param name of its rule in {@code conf/alerts.yaml}
      * @param severity {@code critical} or {@code warning}
      * @param firing whether it has lasted as long as its rule demands
+     * @param since when the node first saw the condition
+     * @param member the id of the member that it concerns; null for the whole cluster
+     * @param title the heading of its section
      * @param section the anchor in {@code docs/troubleshooting.md} that says what to do
      */
-    public record Alert(String name, String severity, boolean firing, String summary, String section) {}
+    public record Alert(
+            String name,
+            String severity,
+            boolean firing,
+            Instant since,
+            @Nullable String member,
+            String title,
+            String summary,
+            String section) {}
 
     /**
      * A node. Of one that is unreachable the numbers are 0, and the version is empty.
@@ -81,6 +93,7 @@ public record ClusterStatus(
      * @param totalBytes how much data the leader sends it; 0 if it sends none
      * @param behind the age of the oldest acknowledged write that it may lack, also while it is unreachable; null if that is unknown
      * @param fault that its disk hangs, or its data is damaged; empty otherwise
+     * @param votes whether it is a voter, even while it is unreachable
      */
     public record Member(
             String id,
@@ -98,7 +111,8 @@ public record ClusterStatus(
             long totalBytes,
             @Nullable Duration behind,
             String fault,
-            Integrity integrity) {
+            Integrity integrity,
+            boolean votes) {
 
         /** One without a fault. */
         public Member(
@@ -132,7 +146,8 @@ public record ClusterStatus(
                     totalBytes,
                     behind,
                     "",
-                    Integrity.UNKNOWN);
+                    Integrity.UNKNOWN,
+                    !observer && !role.equals("learner"));
         }
 
         /** One of which it is unknown how far it is behind in time. */

@@ -1,13 +1,31 @@
 package io.trivet.client.admin;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What makes the load of one node: the clients and prefixes with the most requests in the last minute, beginning with the first.
  *
  * @param node the id of that node
+ * @param refusedClients the clients with the most responses of status 401, 403, 429, 503 or 507
+ * @param slowRequests the last 20, newest first
+ * @param time when the node reported this; null except in the load of the whole cluster
  */
-public record NodeLoad(String node, List<Client> clients, List<Prefix> prefixes) {
+public record NodeLoad(
+        String node,
+        List<Client> clients,
+        List<Prefix> prefixes,
+        List<Client> refusedClients,
+        List<SlowRequest> slowRequests,
+        @Nullable Instant time) {
+
+    /** A load without refused clients or slow requests. */
+    public NodeLoad(String node, List<Client> clients, List<Prefix> prefixes) {
+        this(node, clients, prefixes, List.of(), List.of(), null);
+    }
 
     /**
      * A client.
@@ -18,4 +36,28 @@ public record NodeLoad(String node, List<Client> clients, List<Prefix> prefixes)
 
     /** The keys that begin with a text. */
     public record Prefix(String prefix, double requestsPerSecond) {}
+
+    /**
+     * A request that took longer than {@code http.slow_request}. It has at most one of {@code key}, {@code prefix} and {@code start}.
+     *
+     * @param time when it finished
+     * @param route its path, with a placeholder for the key
+     * @param address the client's address
+     * @param tokenName the name of the client's token; empty without one
+     * @param prefix the prefix of its range, or the first 256 bytes of a longer key
+     * @param start the first key of its range
+     * @param waits how long it waited, by cause
+     */
+    public record SlowRequest(
+            Instant time,
+            String method,
+            String route,
+            int status,
+            String address,
+            String tokenName,
+            @Nullable String key,
+            @Nullable String prefix,
+            @Nullable String start,
+            Duration duration,
+            Map<String, Duration> waits) {}
 }

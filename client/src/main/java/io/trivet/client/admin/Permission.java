@@ -9,12 +9,23 @@ import org.jspecify.annotations.Nullable;
  * client.createToken("billing", Permission.writePrefix("billing/"), Permission.readKey("motd"));
  * }</pre>
  *
- * @param access {@code read}, {@code write}, {@code operate} or {@code admin}
+ * @param access {@code read}, {@code write}, {@code operate} or {@code admin}; a role of etcd's API may also have {@code write_only}
  * @param key the one key that it is about; null for others
  * @param prefix what the keys begin with that it is about; null for one key, and where it is not about keys
+ * @param start the first key of a range, which only a role of etcd's API can have; null otherwise
+ * @param end the exclusive end of that range; null if it has none
  */
 public record Permission(
-        String access, @Nullable String key, @Nullable String prefix) {
+        String access,
+        @Nullable String key,
+        @Nullable String prefix,
+        @Nullable String start,
+        @Nullable String end) {
+
+    /** A permission without a range. */
+    public Permission(String access, @Nullable String key, @Nullable String prefix) {
+        this(access, key, prefix, null, null);
+    }
 
     /** To read one key. */
     public static Permission readKey(String key) {

@@ -15,12 +15,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name for people; may be empty
  * @param ttl how long it lasts on; null if for ever
+ * @param roles the roles of a user of etcd's API; empty for other tokens
  */
 public record Token(
         String id,
         String name,
         List<Permission> allow,
-        @Nullable Duration ttl) {
+        @Nullable Duration ttl,
+        List<String> roles) {
+
+    /** A token without roles. */
+    public Token(String id, String name, List<Permission> allow, @Nullable Duration ttl) {
+        this(id, name, allow, ttl, List.of());
+    }
 
     /**
      * A token that was just made. The secret cannot be read a second time.

@@ -1,4 +1,4 @@
-/** What the calls for operators are about: the cluster, tokens, and the leases of others. */
+/** What the calls for operators are about: the cluster, tokens, and the leases and locks of others. */
 @NullMarked
 package io.trivet.client.admin;
 
