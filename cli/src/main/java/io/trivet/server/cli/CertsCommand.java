@@ -33,9 +33,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "certs",
         description = {
-            "Makes a CA, and a certificate for each member of a cluster, for those who have none.",
-            "A CA that is in DIR already is used again, so this also renews certificates. Nodes read new files by"
-                    + " themselves."
+            "Creates a CA and a certificate for each member of a cluster, if you have no CA of your own.",
+            "An existing CA in DIR is reused, so this also renews certificates. Nodes reload the files automatically."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -47,7 +46,7 @@ final class CertsCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "DIR",
-            description = "the folder to write to: ca.crt, ca.key, and NAME.crt and NAME.key of each")
+            description = "the output directory for ca.crt, ca.key, and each NAME.crt and NAME.key")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path folder;
 
@@ -60,7 +59,7 @@ final class CertsCommand implements Callable<Integer> {
     @Option(
             names = "--client",
             paramLabel = "NAME",
-            description = "makes a certificate for this client; may be given more than once")
+            description = "creates a certificate for this client; may be repeated")
     private List<String> clients = List.of();
 
     @Option(

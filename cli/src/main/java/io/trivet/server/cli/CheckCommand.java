@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = {
-            "Has all members read their files and compare their replicas now.",
-            "Prints a line for each member. Exits with 9 unless all are sound. A damaged member repairs itself."
+            "Makes all members scrub their files and compare their replicas now.",
+            "Prints one line per member. Exits with 9 unless all are healthy. A corrupt member repairs itself."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = {
-            "Prints what bash and zsh need to complete commands and options.",
+            "Prints the completion script for bash and zsh.",
             "For this shell: source <(bin/trivet completion)"
         },
         mixinStandardHelpOptions = true,

@@ -38,9 +38,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "debug",
         description = {
-            "Writes one ZIP file for a support request: status, metrics and readiness of each node, and of this machine the"
-                    + " configuration without secrets, the log, the threads of the node and the sizes of its files.",
-            "It has no records of the cluster. Read the log before you send it."
+            "Writes a support bundle as a ZIP file. It has each node's status, metrics and readiness. From "
+                    + "this machine it has the configuration without secrets, the log, a thread dump and the file "
+                    + "sizes.",
+            "It contains no records. Review the log before you send it."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -64,7 +65,7 @@ final class DebugCommand implements Callable<Integer> {
     @Option(
             names = "--log",
             paramLabel = "FILE",
-            description = "the node's log; without it, that of systemd's service trivet")
+            description = "the node's log; by default the journal of the systemd service trivet")
     private @Nullable Path log;
 
     @Spec

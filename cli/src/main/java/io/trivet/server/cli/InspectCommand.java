@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "inspect",
         description =
-                "Shows what a backup says of itself: whose, when, revision, keys, sizes. Its parts are not read; a file of etcd is.",
+                "Shows a backup's metadata: cluster, time, revision, keys and sizes. It reads the data only for an etcd file.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class InspectCommand implements Callable<Integer> {

@@ -22,14 +22,14 @@ import picocli.CommandLine.Spec;
 /** {@code trivet leader}: shows the leader, or changes it. */
 @Command(
         name = "leader",
-        description = "Makes a member the leader; without NODE it says who leads.",
+        description = "Transfers leadership to a member. Without NODE, prints the leader.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class LeaderCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    @Parameters(paramLabel = "NODE", arity = "0..1", description = "the name of the member that is to lead")
+    @Parameters(paramLabel = "NODE", arity = "0..1", description = "the name of the new leader")
     private @Nullable String node;
 
     @Mixin

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "log-level",
         description = {
-            "Shows the log levels of a running node, or changes one for some time.",
-            "It asks the first node that answers, and names it: choose one with --endpoint."
+            "Shows the log levels of a running node, or changes one temporarily.",
+            "It uses the first node that responds, and prints its name. Choose a node with --endpoint."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -38,7 +38,7 @@ final class LogLevelCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "LEVEL",
             arity = "0..1",
-            description = "OFF, ERROR, WARN, INFO, DEBUG or TRACE; configured ends all changes, or with --logger one")
+            description = "OFF, ERROR, WARN, INFO, DEBUG or TRACE; configured resets all levels, or one with --logger")
     private @Nullable String level;
 
     @Option(
@@ -52,7 +52,7 @@ final class LogLevelCommand implements Callable<Integer> {
             names = "--for",
             paramLabel = "DURATION",
             converter = FlagConverter.Time.class,
-            description = "how long the change lasts; by default 1h. A restart ends it too")
+            description = "how long the change lasts; by default 1h. A restart also resets it")
     private @Nullable Duration time;
 
     @Mixin

@@ -43,19 +43,19 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes:",
             "  0  done",
-            "  1  failed unexpectedly; for get, put, delete, txn, lock and edit: the answer is no",
-            "  2  the command line or the configuration is wrong",
+            "  1  failed unexpectedly; for get, put, delete, txn, lock and edit: a negative result",
+            "  2  invalid command line or configuration",
             "  3  out of memory",
-            "  4  the data folder cannot be used",
-            "  5  an address cannot be listened on",
+            "  4  the data directory cannot be used",
+            "  5  cannot listen on an address",
             "  6  the storage or the log failed",
             "  7  the node was removed from the cluster",
-            "  8  a backup or a file to import is damaged, of a newer format, or none at all",
-            "  9  no node answered, the cluster has no leader, or it refused",
-            "  10  it is not known whether something was written",
-            "  11  a lock was lost, and the command that needed it was ended",
-            "  70  get, put and the other commands about keys failed unexpectedly",
-            "  143  stopped by SIGTERM, in order"
+            "  8  a backup or import file is corrupt, or has a newer or unknown format",
+            "  9  no node responded, there is no leader, or the request was rejected",
+            "  10  the outcome of a write is unknown",
+            "  11  a lock was lost, and its command was terminated",
+            "  70  get, put or another key command failed unexpectedly",
+            "  143  graceful shutdown after SIGTERM"
         })
 public final class Main implements Runnable {
     @Spec

@@ -74,8 +74,7 @@ final class MemberCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = FlagConverter.Wait.class,
                 description =
-                        "how long to wait until the member has caught up, 0 not to; by default until it has made no"
-                                + " progress for 10m")
+                        "how long to wait for the member to catch up, or 0 not to wait; by default until it has made no progress for 10m")
         private @Nullable Duration time;
     }
 
@@ -105,9 +104,9 @@ final class MemberCommand implements Runnable {
     @Command(
             name = "add",
             description = {
-                "Adds a member and waits until it has caught up and votes.",
-                "Start its node with an empty data folder, before or after; its configuration lists itself and at least"
-                        + " one running member."
+                "Adds a member and waits until it has caught up and is a voter.",
+                "Start its node with an empty data directory, before or after. Its configuration must list itself"
+                        + " and at least one running member."
             },
             mixinStandardHelpOptions = true)
     void add(
@@ -118,7 +117,7 @@ final class MemberCommand implements Runnable {
                     String raft,
             @Option(names = "--http", required = true, paramLabel = "HOST:PORT", description = "its http address")
                     String http,
-            @Option(names = "--observer", description = "it has all data and never votes") boolean observer)
+            @Option(names = "--observer", description = "adds a non-voting replica") boolean observer)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = common.connect()) {
             added(common, client, id, raft, http, observer);
@@ -126,7 +125,7 @@ final class MemberCommand implements Runnable {
         }
     }
 
-    @Command(name = "promote", description = "Gives an observer a vote.", mixinStandardHelpOptions = true)
+    @Command(name = "promote", description = "Promotes an observer to a voter.", mixinStandardHelpOptions = true)
     void promote(
             @CommandLine.Mixin Common common,
             @CommandLine.Mixin WaitOption waiting,
@@ -140,7 +139,7 @@ final class MemberCommand implements Runnable {
 
     @Command(
             name = "demote",
-            description = "Makes a member an observer: it has all data and no vote.",
+            description = "Demotes a voter to an observer, a non-voting replica.",
             mixinStandardHelpOptions = true)
     void demote(
             @CommandLine.Mixin Common common,
@@ -166,7 +165,7 @@ final class MemberCommand implements Runnable {
 
     @Command(
             name = "remove",
-            description = "Removes a member for ever; its node ends, and its data folder is of no more use.",
+            description = "Removes a member permanently. Its node exits, and its data directory cannot be reused.",
             mixinStandardHelpOptions = true)
     void remove(
             @CommandLine.Mixin Common common,
@@ -181,15 +180,15 @@ final class MemberCommand implements Runnable {
             name = "replace",
             description = {
                 "Removes a member and adds it again under the same name, for a node that has lost its data.",
-                "Then start the node with an empty data folder. When it is interrupted the message says how to go on."
+                "Then start the node with an empty data directory. If the command is interrupted, it prints how to continue."
             },
             mixinStandardHelpOptions = true)
     void replace(
             @CommandLine.Mixin Common common,
             @CommandLine.Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id,
-            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "another raft address") @Nullable String raft,
-            @Option(names = "--http", paramLabel = "HOST:PORT", description = "another http address") @Nullable String http)
+            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable String raft,
+            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable String http)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = common.connect()) {
             Optional<Member> member = member(client, id);

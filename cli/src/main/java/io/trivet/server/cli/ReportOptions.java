@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 /** The options of the commands that report on a backup. */
 final class ReportOptions {
-    @Parameters(paramLabel = "FILE", description = "a backup, or a file of etcd; - for standard input")
+    @Parameters(paramLabel = "FILE", description = "a backup or an etcd file; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 

@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Fills the data folder of one node from a backup. Run it for each member, with the same file, before any of"
-                    + " them starts; together they are a new cluster with the backup's data.",
-            "Nothing is touched before the whole file is verified. After an interruption run it again."
+            "Restores one node's data directory from a backup. Run it for each member, with the same file, "
+                    + "before any of them starts. Together they form a new cluster.",
+            "Nothing is changed until the whole file is verified. If it is interrupted, run it again."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -38,7 +38,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description =
-                    "a backup, a snapshot of etcd, or the file member/snap/db of an etcd that is gone; - for standard input")
+                    "a backup, an etcd snapshot, or member/snap/db of an etcd that no longer runs; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 
@@ -49,7 +49,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "overrides a key of the configuration, as for the server")
+            description = "overrides a setting, as for the server")
     private List<String> overrides = List.of();
 
     @Option(
@@ -57,21 +57,19 @@ final class RestoreCommand implements Callable<Integer> {
             paramLabel = "N",
             converter = FlagConverter.Revisions.class,
             description =
-                    "how far above the backup's revision the new cluster begins, so that no client takes a new record"
-                            + " for one it knows; the same on all members; by default 1000000")
+                    "how far above the backup's revision the new cluster starts, so that clients never see a revision"
+                            + " reused; must be the same on all members; by default 1000000")
     private @Nullable Long bump;
 
     @Option(
             names = "--move-aside",
-            description = "renames a data folder that is there already, adding the time to its name; without it such a"
-                    + " folder is refused")
+            description = "renames an existing data directory with a timestamp; otherwise an existing directory is an error")
     private boolean moveAside;
 
     @Option(
             names = "--drop-tokens",
             description =
-                    "leaves out the tokens of the backup, some of which may have been revoked since; the same on all"
-                            + " members")
+                    "omits the backup's tokens, which may have been revoked since; must be the same on all members")
     private boolean dropTokens;
 
     @Spec

@@ -49,11 +49,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "save",
         description = {
-            "Saves a backup of a running cluster, from the first node that gives one.",
-            "With --keep it goes into a folder, with cluster, time and revision as its name, and the oldest backups of the"
-                    + " cluster in that folder are deleted.",
-            "With --data-dir it is made from the folder of a node that does not run, which is not changed: its store and"
-                    + " all of its log. For when the majority is gone for good."
+            "Saves a backup of a running cluster, from the first node that provides one.",
+            "With --keep, it is saved in a directory and named after cluster, time and revision. The "
+                    + "cluster's oldest backups there are deleted.",
+            "With --data-dir, it is built from the store and the whole log of a stopped node, which are not "
+                    + "modified. Use this for disaster recovery after a permanent loss of quorum."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -64,30 +64,30 @@ final class SaveCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description =
-                    "the file to save, or with --keep the folder; the file appears only once it is whole and verified;"
-                            + " - for standard output")
+                    "the output file, or the directory with --keep; the file appears only once it is complete and "
+                            + "verified; - for standard output")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 
     @Mixin
     private final Endpoints endpoints = new Endpoints();
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "the data folder of a node that does not run")
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "the data directory of a stopped node")
     private @Nullable Path dataDir;
 
     @Option(
             names = "--stale",
-            description = "takes what a node has, also without a quorum, and says how old that may be")
+            description = "saves a node's local state, even without a quorum, and prints how stale it may be")
     private boolean isStale;
 
-    @Option(names = "--force", description = "replaces FILE when it exists")
+    @Option(names = "--force", description = "overwrites an existing FILE")
     private boolean force;
 
     @Option(
             names = "--keep",
             paramLabel = "N",
             converter = FlagConverter.Limit.class,
-            description = "how many backups of the cluster to keep in the folder, with the new one")
+            description = "how many backups of the cluster to keep in the directory, including the new one")
     private @Nullable Long keep;
 
     @Option(
@@ -96,8 +96,9 @@ final class SaveCommand implements Callable<Integer> {
             converter = FlagConverter.Patience.class,
             defaultValue = "2m",
             description =
-                    "how long a node may send nothing before the next is asked, and how long to wait while all nodes make"
-                            + " other backups; a node reads what is new since its last snapshot before the first byte; by default 2m")
+                    "how long a node may send nothing before the next is tried, and how long to wait while all nodes "
+                            + "are busy with other backups; a node first reads what is new since its last snapshot; by default "
+                            + "2m")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Duration patience;
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "server",
         description = {
             "Runs one node.",
-            "Without a configuration it is a cluster of one: http://127.0.0.1:8080, data in ./data."
+            "Without a configuration, it is a single-node cluster at http://127.0.0.1:8080, with data in ./data."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -40,13 +40,13 @@ final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "overrides a key of the configuration, for example --set raft.election_timeout=500ms")
+            description = "overrides a setting, for example --set raft.election_timeout=500ms")
     private List<String> overrides = List.of();
 
     @Option(
             names = "--check",
             description =
-                    "says what the configuration means, or all that is wrong with it (exit code 2), and starts nothing")
+                    "validates the configuration without starting the node; prints a summary, or all errors (exit code 2)")
     private boolean check;
 
     @Spec

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code trivet snapshot}: backups as files. */
 @Command(
         name = "snapshot",
-        description = "Saves, shows and verifies backups.",
+        description = "Saves, inspects and verifies backups.",
         subcommands = {SaveCommand.class, InspectCommand.class, VerifyCommand.class},
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,

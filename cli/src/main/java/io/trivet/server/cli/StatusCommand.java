@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 /** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
 @Command(
         name = "status",
-        description = "Shows the state of a cluster as a table, with its alerts. Ends with 9 when it has no leader.",
+        description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class StatusCommand implements Callable<Integer> {

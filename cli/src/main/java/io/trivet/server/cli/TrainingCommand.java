@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
  * (JEP 350), and from JDK 25 on the profiles of their methods (JEP 515). {@code bin/trivet} starts a node from that archive. As the
  * nodes share one JVM, it learns the work of a leader and that of a follower.
  */
-@Command(name = "training-run", hidden = true, description = "For the build: shows the JVM what a node does.")
+@Command(name = "training-run", hidden = true, description = "For the build: runs a training workload for the JVM.")
 final class TrainingCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -18,8 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description =
-                "Proves that a backup can be restored: every digest is right, and the store in it opens and agrees"
-                        + " with itself.",
+                "Verifies that a backup can be restored: all digests match, and its store opens and is consistent.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
 final class VerifyCommand implements Callable<Integer> {
@@ -30,8 +29,7 @@ final class VerifyCommand implements Callable<Integer> {
             names = "--tmp",
             paramLabel = "DIR",
             description =
-                    "where the store is extracted to for a while, which takes the space of the backup once more; by"
-                            + " default beside FILE")
+                    "the temporary directory for the extracted store, which needs as much space as the backup; by default that of FILE")
     private @Nullable Path temporary;
 
     @Spec

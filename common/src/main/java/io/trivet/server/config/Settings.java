@@ -43,17 +43,17 @@ public final class Settings {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
 
     static final Setting<String> NODE_ID = setting(
-            "node_id", name(32), "node1", "Which of the members this node is; required where members are listed.");
+            "node_id", name(32), "node1", "The id of this node in members; required if members are listed.");
     static final Setting<Path> DATA_DIR = setting(
             "data_dir",
             path(),
             "./data",
-            "Holds everything of this node; a relative path starts at the working directory of the process.");
+            "The data directory; a relative path is resolved against the working directory of the process.");
     static final Setting<String> CLUSTER_ID = setting(
             "cluster_id",
             name(64),
             "trivet",
-            "The same on all members and in no other cluster, so that two never mix.");
+            "Must be the same on all members and unique to the cluster, so that two clusters never mix.");
 
     static final Setting<String> MEMBER_ID =
             setting("members[].id", name(32), "node1", "The name of the member, unique in the cluster.");
@@ -61,30 +61,30 @@ public final class Settings {
             "members[].raft",
             address(),
             "127.0.0.1:9080",
-            "Where the member listens to the others: a trusted network, or raft.tls; write IPv6 as \"[::1]:9080\".");
+            "The member's peer address; use a trusted network or raft.tls, and write IPv6 as \"[::1]:9080\".");
     static final Setting<Address> MEMBER_HTTP =
-            setting("members[].http", address(), "127.0.0.1:8080", "Where clients reach the member.");
+            setting("members[].http", address(), "127.0.0.1:8080", "The member's advertised address for clients.");
 
     static final Setting<Address> HTTP_LISTEN = setting(
             "http.listen",
             listenAddress(),
             "127.0.0.1:8080",
-            "What to listen on for clients, 0.0.0.0 for all; without it, the http address of this node in members.");
+            "The listen address for clients, 0.0.0.0 for all interfaces; by default this node's http address in members.");
     static final Setting<Optional<Address>> PROBE_LISTEN = setting(
             "http.probe_listen",
             orNone(listenAddress()),
             "none",
-            "Where to serve /livez, /readyz, /health and /metrics too, without TLS and without a token.");
+            "An extra listen address for /livez, /readyz, /health and /metrics, without TLS or tokens.");
     static final Setting<Integer> IO_THREADS = setting(
             "http.io_threads",
             orAuto(integer(1, 64), () -> Math.max(1, Math.min(8, CORES / 2))),
             "auto",
-            "Threads that read and write sockets, and the store while its disk is quick; auto is half the cores, 1 to 8.");
+            "Threads for socket I/O, and for store reads while the disk is fast; auto is half the CPU cores, 1 to 8.");
     static final Setting<Integer> WORKER_THREADS = setting(
             "http.worker_threads",
             orAuto(integer(1, 1024), () -> Math.min(1024, Math.max(4, CORES * 2))),
             "auto",
-            "Threads that read the store from a slow disk, or answer about the cluster; auto is twice the cores, at least 4.");
+            "Threads for reads from a slow disk and for cluster requests; auto is twice the CPU cores, at least 4.");
     static final Setting<Duration> REQUEST_HEADER_TIMEOUT = setting(
             "http.request_header_timeout",
             duration("100ms", "10m"),
@@ -99,77 +99,77 @@ public final class Settings {
             "http.idle_timeout",
             duration("100ms", "24h"),
             "75s",
-            "How long a connection stays open between requests; more than the 60s for which load balancers reuse one.");
+            "The keep-alive timeout of idle connections; longer than the 60s for which load balancers reuse one.");
     static final Setting<Duration> SLOW_REQUEST = setting(
             "http.slow_request",
             duration("0ms", "24h"),
             "1s",
-            "Requests that take longer are logged, with what they waited for; 0 turns that off.");
+            "Slower requests are logged, with what they waited for; 0 disables this.");
     static final Setting<Integer> MAX_CONNECTIONS = setting(
             "http.max_connections",
             integer(1, 1_000_000),
             "12000",
-            "How many connections of clients are open at most; fewer if the limit of open files is too low for them.");
+            "The maximum number of client connections; reduced if the open file limit is too low.");
     static final Setting<List<String>> ALLOWED_ORIGINS = setting(
             "http.allowed_origins",
             origins(),
             "[]",
-            "Sites whose pages may call this node from a browser, besides its own; those of all others are refused.");
+            "Other origins that may call this node from a browser (CORS); all others are rejected.");
     static final Setting<Path> HTTP_CERTIFICATE = setting(
             "http.tls.certificate",
             file(),
             "none",
-            "The certificate that clients see, in PEM, with those between it and its CA; it turns TLS on.");
+            "The server certificate for clients, in PEM, with its intermediate certificates; enables TLS.");
     static final Setting<Path> HTTP_KEY =
-            setting("http.tls.key", file(), "none", "The private key of that certificate, not encrypted.");
+            setting("http.tls.key", file(), "none", "The unencrypted private key of that certificate.");
     static final Setting<Path> CLIENT_CA =
-            setting("http.tls.client_ca", file(), "none", "The CA whose certificate every client has to have, if any.");
+            setting("http.tls.client_ca", file(), "none", "If set, every client needs a certificate from this CA (mutual TLS).");
     static final Setting<Boolean> HTTP_TLS_OPTIONAL = setting(
             "http.tls.optional",
             yesOrNo(),
             "false",
-            "Whether clients may connect without TLS too, while a cluster changes over.");
+            "Whether clients may also connect in plaintext, while a cluster migrates to TLS.");
 
     static final Setting<Address> RAFT_LISTEN = setting(
             "raft.listen",
             listenAddress(),
             "127.0.0.1:9080",
-            "What to listen on for other members, 0.0.0.0 for all; without it, the raft address of this node in members.");
+            "The listen address for peers, 0.0.0.0 for all interfaces; by default this node's raft address in members.");
     static final Setting<Duration> ELECTION_TIMEOUT = setting(
             "raft.election_timeout",
             duration("100ms", "60s"),
             "1s",
-            "How long a member hears nothing from a leader before it asks for an election.");
+            "How long a member waits without a message from the leader before it starts an election.");
     static final Setting<Duration> SNAPSHOT_INTERVAL = setting(
             "raft.snapshot_interval",
             duration("1s", "24h"),
             "10m",
-            "How often a node takes a snapshot, behind which the log is cut.");
+            "How often a node takes a snapshot and compacts its log.");
     static final Setting<Integer> SNAPSHOT_LOG_ENTRIES = setting(
             "raft.snapshot_log_entries",
             integer(1, 1_000_000_000),
             "1000000",
-            "After how many entries, or writes in them, it is taken early; ten times as many while a member catches up.");
+            "This many log entries, or writes in them, trigger an early snapshot; ten times as many while a member catches up.");
     static final Setting<Long> SNAPSHOT_LOG_SIZE = setting(
             "raft.snapshot_log_size",
             size("1MiB", "1024GiB"),
             "128MiB",
-            "After how much of the log it is taken early; ten times as much while a member catches up.");
+            "This much log triggers an early snapshot; ten times as much while a member catches up.");
     static final Setting<Duration> READ_ROUND_TIMEOUT = setting(
             "raft.read_round_timeout",
             duration("10ms", "60s"),
             "1s",
-            "How long a round that confirms the leader for waiting reads may take before it is given up.");
+            "The timeout of a round that confirms leadership for linearizable reads.");
     static final Setting<Duration> FRESHNESS_PROBE_INTERVAL = setting(
             "raft.freshness_probe_interval",
             duration("10ms", "60s"),
             "1s",
-            "How often a node checks how far behind the leader it is, which bounds the age of stale reads.");
+            "How often a node measures its lag behind the leader, which bounds the age of stale reads.");
     static final Setting<Duration> TRANSFER_TIMEOUT = setting(
             "raft.transfer_timeout",
             duration("100ms", "5s"),
             "3s",
-            "How long a leader that stops waits for another member to take over.");
+            "How long a leader waits for the leadership transfer when it shuts down.");
     static final Setting<Long> LAG_WARNING = setting(
             "raft.lag_warning",
             count(1, 1_000_000_000),
@@ -179,115 +179,115 @@ public final class Settings {
             "raft.hold_level",
             yesOrNo(),
             "false",
-            "Whether this node keeps the cluster's level as it is, so that an upgrade can be taken back.");
+            "Whether this node holds the cluster at its current level, so that a downgrade remains possible.");
     static final Setting<Path> RAFT_CERTIFICATE = setting(
             "raft.tls.certificate",
             file(),
             "none",
-            "The certificate that other members see, as a server's and a client's; it turns TLS on.");
+            "The peer certificate, used as both server and client certificate; enables TLS.");
     static final Setting<Path> RAFT_KEY =
-            setting("raft.tls.key", file(), "none", "The private key of that certificate, not encrypted.");
+            setting("raft.tls.key", file(), "none", "The unencrypted private key of that certificate.");
     static final Setting<Path> RAFT_CA = setting(
             "raft.tls.ca",
             file(),
             "none",
-            "The cluster's own CA: each owner of a certificate of it counts as a member.");
+            "The cluster's own CA; anyone with a certificate from it is trusted as a member.");
     static final Setting<Boolean> RAFT_TLS_OPTIONAL = setting(
             "raft.tls.optional",
             yesOrNo(),
             "false",
-            "Whether members may connect without TLS too, while a cluster changes over.");
+            "Whether members may also connect in plaintext, while a cluster migrates to TLS.");
 
     static final Setting<Secret> ROOT_TOKEN = setting(
             "auth.root_token",
             secret(),
             "none",
-            "A token that allows everything. It turns tokens on: without one, every client may do everything.");
+            "A token with full access. It enables authentication: without it, every client has full access.");
     static final Setting<Path> ROOT_TOKEN_FILE = setting(
             "auth.root_token_file",
             file(),
             "none",
-            "The same in a file of its own, which is read again when it changes.");
+            "A file with the root token, which is reloaded when it changes.");
     static final Setting<Boolean> CLIENT_CERTIFICATES = setting(
             "auth.client_certificates",
             yesOrNo(),
             "false",
-            "Whether a client without a token is the user or the token that its certificate has as its common name.");
+            "Whether a client without a token is authenticated as the user or token in its certificate's common name (CN).");
     static final Setting<Boolean> OPEN_METRICS =
             setting("auth.open_metrics", yesOrNo(), "true", "Whether /metrics can be read without a token.");
 
     static final Setting<Integer> MAX_KEY =
-            setting("limits.max_key", smallSize("1B", "4096B"), "4096", "The longest key.");
+            setting("limits.max_key", smallSize("1B", "4096B"), "4096", "The maximum size of a key.");
     static final Setting<Integer> MAX_VALUE =
-            setting("limits.max_value", smallSize("1B", "16MiB"), "1536KiB", "The longest value.");
+            setting("limits.max_value", smallSize("1B", "16MiB"), "1536KiB", "The maximum size of a value.");
     static final Setting<Integer> MAX_CONTENT_TYPE =
-            setting("limits.max_content_type", smallSize("1B", "4096B"), "255", "The longest content type of a value.");
+            setting("limits.max_content_type", smallSize("1B", "4096B"), "255", "The maximum length of a content type.");
     static final Setting<Duration> DEFAULT_TIMEOUT = setting(
             "limits.default_timeout",
             duration("1ms", "60s"),
             "5s",
-            "How long a request waits for its outcome when it does not say; at most limits.max_timeout.");
+            "The timeout of a request that specifies none; at most limits.max_timeout.");
     static final Setting<Duration> MAX_TIMEOUT = setting(
-            "limits.max_timeout", duration("1ms", "60s"), "60s", "The longest timeout that a request may ask for.");
+            "limits.max_timeout", duration("1ms", "60s"), "60s", "The maximum timeout that a request may specify.");
     static final Setting<Integer> MAX_INFLIGHT_WRITES = setting(
             "limits.max_inflight_writes",
             integer(1, 1_000_000),
             "4096",
-            "How many writes may wait for their outcome; more are refused as overload.");
+            "The maximum number of writes in flight; more are rejected as overload.");
     static final Setting<Integer> MAX_INFLIGHT_READS = setting(
             "limits.max_inflight_reads",
             integer(1, 1_000_000),
             "16384",
-            "How many reads may wait for their answer; more are refused as overload.");
+            "The maximum number of reads in flight; more are rejected as overload.");
     static final Setting<Integer> MAX_WAITS = setting(
             "limits.max_waits",
             integer(1, 1_000_000),
             "10000",
-            "How many reads may wait for a change, and how many requests for a lock; more are refused as overload.");
+            "The maximum number of long-polling reads, and of waiting lock requests; more are rejected as overload.");
     static final Setting<Integer> MAX_WATCHES = setting(
             "limits.max_watches",
             integer(1, 1_000_000),
             "50000",
-            "How many watches may be open; more are refused as overload. See docs/disk-and-memory.md for their other limits.");
+            "The maximum number of open watches; more are rejected as overload. See docs/limits.md for their other limits.");
     static final Setting<Integer> MAX_PAGE = setting(
-            "limits.max_page", integer(1, 10_000), "1000", "How many entries a page of a list may be asked for.");
+            "limits.max_page", integer(1, 10_000), "1000", "The maximum number of entries in a page of a list.");
     static final Setting<Integer> MAX_LISTS = setting(
             "limits.max_lists",
             integer(1, 1000),
             "2",
-            "How many long lists are read from the store at the same time, a thread each; the others take turns.");
+            "How many long lists are read from the store concurrently, on one thread each; the others take turns.");
     static final Setting<Integer> MAX_OPERATIONS = setting(
             "limits.max_operations",
             integer(1, 10_000),
             "1000",
-            "How many comparisons and operations a transaction may have.");
+            "The maximum number of comparisons and operations in a transaction.");
     static final Setting<Integer> MAX_TRANSACTION = setting(
-            "limits.max_transaction", smallSize("1KiB", "8MiB"), "8MiB", "The longest request with a transaction.");
+            "limits.max_transaction", smallSize("1KiB", "8MiB"), "8MiB", "The maximum size of a transaction request.");
     static final Setting<Long> MAX_INFLIGHT_BYTES = setting(
             "limits.max_inflight_bytes",
             size("1KiB", "1024GiB"),
             "64MiB",
-            "Memory for the bodies of all requests under way; holds at least one of the longest, as JSON.");
+            "Memory for the bodies of all requests in flight; must fit at least one of the largest, as JSON.");
     static final Setting<Integer> MAX_FORWARDS = setting(
             "limits.max_forwards",
             integer(1, 1_000_000),
             "4096",
-            "How many writes may wait for a connection to the leader; more are refused as overload.");
+            "How many forwarded writes may wait for a connection to the leader; more are rejected as overload.");
     static final Setting<Integer> RATE = setting(
             "limits.rate",
             integer(0, 1_000_000),
             "0",
-            "How many requests a second one client may send; 0 is for any number.");
+            "The rate limit for each client, in requests per second; 0 is unlimited.");
     static final Setting<Long> MAX_STORE = setting(
             "limits.max_store",
             size("1MiB", "1024GiB"),
             "1024GiB",
-            "How large the store may get; beyond that writes are refused, and deletions go on.");
+            "The storage quota; above it, writes are rejected but deletes still work.");
     static final Setting<Long> MIN_FREE_DISK = setting(
             "limits.min_free_disk",
             size("0", "1024GiB"),
             "1GiB",
-            "How much of the disk stays free at least; below that writes are refused, and deletions go on.");
+            "The minimum free disk space; below it, writes are rejected but deletes still work.");
 
     static final Setting<Long> REVISIONS = setting(
             "retention.revisions",
@@ -298,17 +298,17 @@ public final class Settings {
             "retention.min_age",
             duration("0ms", "24h"),
             "5m",
-            "How long every state stays readable at least, however many revisions that takes.");
+            "The minimum time before a revision is compacted, however many revisions that retains.");
     static final Setting<Duration> RETENTION_INTERVAL = setting(
-            "retention.interval", duration("10ms", "1h"), "1s", "How often the leader looks for what to compact.");
+            "retention.interval", duration("10ms", "1h"), "1s", "How often the leader checks whether compaction is due.");
 
     static final Setting<Long> BLOCK_CACHE =
-            setting("storage.block_cache", size("1MiB", "1024GiB"), "48MiB", "Memory for data read from disk.");
+            setting("storage.block_cache", size("1MiB", "1024GiB"), "48MiB", "Memory for caching blocks read from disk.");
     static final Setting<Long> ROW_CACHE = setting(
             "storage.row_cache",
             size("1MiB", "1GiB"),
             "48MiB",
-            "Memory for current records of up to some 300 bytes, key included, which are then not looked up.");
+            "Memory for caching current records of up to about 300 bytes, including the key.");
     static final Setting<Long> WRITE_BUFFER =
             setting("storage.write_buffer", size("1MiB", "1GiB"), "32MiB", "Memory for data not yet written to disk.");
 
@@ -316,7 +316,7 @@ public final class Settings {
             "storage.repair",
             yesOrNo(),
             "true",
-            "Whether a node whose data is damaged repairs itself at its next start.");
+            "Whether a node with corrupt data repairs itself at its next start.");
     static final Setting<Integer> MAX_REPAIRS = setting(
             "storage.max_repairs_per_day",
             integer(1, 1000),
@@ -327,21 +327,21 @@ public final class Settings {
             "audit.file",
             file(),
             "none",
-            "Gets a line for each write, each refusal and each act of an operator; outside data_dir, in a folder that exists.");
+            "The audit log of writes, rejected requests and operator actions; must be in an existing directory outside data_dir.");
     static final Setting<Boolean> AUDIT_REQUIRED = setting(
             "audit.required",
             yesOrNo(),
             "false",
-            "Whether nothing is done that cannot be recorded; otherwise a full disk only costs lines.");
+            "Whether requests fail if they cannot be audited; otherwise a full disk only loses audit lines.");
     static final Setting<Boolean> AUDIT_READS =
-            setting("audit.reads", yesOrNo(), "false", "Whether reads of data have lines too.");
+            setting("audit.reads", yesOrNo(), "false", "Whether data reads are audited too.");
     static final Setting<Long> AUDIT_MAX_SIZE = setting(
             "audit.max_size",
             size("1KiB", "1024GiB"),
             "100MiB",
-            "After how many bytes the file is renamed, with .1 at its end, and a new one begun.");
+            "The size at which the file is rotated; the old one gets the suffix .1.");
     static final Setting<Integer> AUDIT_MAX_FILES = setting(
-            "audit.max_files", integer(2, 10_000), "10", "How many files are kept, with the one that is written.");
+            "audit.max_files", integer(2, 10_000), "10", "How many files are kept, including the current one.");
 
     private Settings() {}
 

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "migrate",
         description = {
-            "Copies a running etcd into a cluster without records, and follows its changes until you stop it. Records keep their revisions,"
-                    + " versions and leases. Meanwhile clients can read from the cluster, but not write.",
+            "Copies a running etcd into an empty cluster, and replicates its changes until you stop the "
+                    + "command. Records keep their revisions, versions and leases. Meanwhile the cluster is read-only.",
             "Then stop the programs that write to etcd, run it with --finish, and start them with the cluster's addresses.",
             "It never writes to etcd. After an interruption, run it again."
         },
@@ -56,22 +56,22 @@ public final class MigrateCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = FlagConverter.Patience.class,
             defaultValue = "3s",
-            description = "with --finish: for how long no program may have written to etcd; by default 3s")
+            description = "with --finish: how long etcd must have had no writes; by default 3s")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Duration quietTime;
 
-    @Option(names = "--skip-users", description = "with --finish: leaves out etcd's users and roles")
+    @Option(names = "--skip-users", description = "with --finish: omits etcd's users and roles")
     private boolean skipsUsers;
 
     @Option(
             names = "--tmp",
             paramLabel = "DIR",
             defaultValue = "${env:TMPDIR:-${sys:java.io.tmpdir}}",
-            description = "with --finish: where a snapshot of etcd is kept for a moment, if etcd has users or roles")
+            description = "with --finish: the temporary directory for an etcd snapshot, if etcd has users or roles")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path temporary;
 
-    @Option(names = "--abort", description = "deletes what is copied, and opens the cluster for writes")
+    @Option(names = "--abort", description = "deletes the copied data and opens the cluster for writes")
     private boolean aborts;
 
     @Spec

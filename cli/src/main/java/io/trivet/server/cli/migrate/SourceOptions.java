@@ -24,7 +24,7 @@ final class SourceOptions {
             names = "--from",
             paramLabel = "URL",
             split = ",",
-            description = "members of etcd, such as https://10.0.0.1:2379")
+            description = "etcd endpoints, such as https://10.0.0.1:2379")
     private List<String> urls = List.of();
 
     @Option(
@@ -38,7 +38,7 @@ final class SourceOptions {
             names = "--from-cert",
             paramLabel = "FILE",
             defaultValue = "${env:ETCDCTL_CERT}",
-            description = "your certificate for etcd; or ETCDCTL_CERT, or else --cert")
+            description = "your client certificate for etcd; or ETCDCTL_CERT, or else --cert")
     private @Nullable Path certificate;
 
     @Option(
@@ -52,13 +52,13 @@ final class SourceOptions {
             names = "--from-user",
             paramLabel = "NAME",
             defaultValue = "${env:ETCDCTL_USER}",
-            description = "a user of etcd with the role root, or NAME:PASSWORD; or ETCDCTL_USER")
+            description = "an etcd user with the root role, or NAME:PASSWORD; or ETCDCTL_USER")
     private @Nullable String user;
 
     @Option(
             names = "--from-password-file",
             paramLabel = "FILE",
-            description = "the file that has its password; or else ETCDCTL_PASSWORD")
+            description = "a file with that user's password; or else ETCDCTL_PASSWORD")
     private @Nullable Path passwordFile;
 
     @Spec(Spec.Target.MIXEE)

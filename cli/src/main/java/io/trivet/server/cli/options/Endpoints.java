@@ -51,27 +51,27 @@ public final class Endpoints {
             names = "--endpoint",
             paramLabel = "HOST:PORT",
             description = {
-                "a node to ask, with https:// before it if it speaks TLS; may be given more than once",
-                "Without it, the members in --config are asked, or else the nodes in the environment variable "
-                        + VARIABLE + " (separated by commas or blanks), or else 127.0.0.1 at 8001 to 8003, and 8080."
+                "a node to connect to, with https:// for TLS; may be repeated",
+                "The default is the members in --config, or else the nodes in the environment variable "
+                        + VARIABLE + " (separated by commas or spaces), or else 127.0.0.1 on ports 8001 to 8003 and 8080."
             })
     private List<String> given = List.of();
 
-    @Option(names = "--config", paramLabel = "FILE", description = "a node's configuration, whose members to ask")
+    @Option(names = "--config", paramLabel = "FILE", description = "a node's configuration, whose members are the endpoints")
     private @Nullable Path config;
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
             defaultValue = "${env:TRIVET_CA}",
-            description = "for https://: the CA of the nodes, in PEM; or TRIVET_CA, or else those that the JVM trusts")
+            description = "for https://: the CA of the nodes, in PEM; or TRIVET_CA, or else the JVM's trust store")
     private @Nullable Path authorities;
 
     @Option(
             names = "--cert",
             paramLabel = "FILE",
             defaultValue = "${env:TRIVET_CERT}",
-            description = "your certificate, in PEM, where nodes want one; or TRIVET_CERT")
+            description = "your client certificate, in PEM, for mutual TLS; or TRIVET_CERT")
     private @Nullable Path certificate;
 
     @Option(
@@ -85,7 +85,7 @@ public final class Endpoints {
             names = "--token-file",
             paramLabel = "FILE",
             defaultValue = "${env:TRIVET_TOKEN_FILE}",
-            description = "the file that has your token, where nodes want one; or TRIVET_TOKEN_FILE")
+            description = "a file with your token, if the nodes require one; or TRIVET_TOKEN_FILE")
     private @Nullable Path tokenFile;
 
     @Spec(Spec.Target.MIXEE)

@@ -14,23 +14,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description =
-                "Deletes a key, or all that begin with something. Ends with 0 also when there is nothing to delete.")
+                "Deletes a key, or all keys with a prefix. Exits with 0 even if there is nothing to delete.")
 final class DeleteCommand extends RecordCommand {
     @Parameters(paramLabel = "KEY", description = "such as config/db")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
 
-    @Option(names = "--prefix", description = "delete all keys that begin with KEY, at once")
+    @Option(names = "--prefix", description = "delete all keys with the prefix KEY, atomically")
     private boolean isPrefix;
 
     @Option(
             names = "--if-revision",
             paramLabel = "N",
             description =
-                    "only if the record still has this mod_revision, which get --json tells; otherwise end with 1")
+                    "only if the record still has this mod_revision (see get --json); otherwise exit with 1")
     private @Nullable Long revision;
 
-    @Option(names = "--json", description = "print how many there were, as JSON")
+    @Option(names = "--json", description = "print the number of deleted keys as JSON")
     private boolean isJson;
 
     DeleteCommand(Terminal terminal) {

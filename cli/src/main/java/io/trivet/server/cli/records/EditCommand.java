@@ -20,18 +20,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "edit",
         description = {
-            "Opens a value in your editor, and writes it once you have saved it and left.",
-            "Ends with 1, and writes nothing, when another client has changed the key meanwhile, or the editor fails."
+            "Opens a value in your editor, and writes it back when you save and quit.",
+            "Exits with 1 and writes nothing if another client has changed the key meanwhile, or if the editor fails."
         })
 final class EditCommand extends RecordCommand {
-    @Parameters(paramLabel = "KEY", description = "such as config/db.yaml; a new one is created")
+    @Parameters(paramLabel = "KEY", description = "such as config/db.yaml; a missing key is created")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
 
     @Option(
             names = "--editor",
             paramLabel = "COMMAND",
-            description = "what to edit with, such as 'code --wait'; without it $VISUAL, $EDITOR, or vi")
+            description = "the editor command, such as 'code --wait'; by default $VISUAL, $EDITOR, or vi")
     private @Nullable String editor;
 
     EditCommand(Terminal terminal) {

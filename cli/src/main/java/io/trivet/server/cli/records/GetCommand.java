@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code trivet get}. */
 @Command(
         name = "get",
-        description = "Writes the value of a key, and nothing else. Ends with 1 when there is no such key.")
+        description = "Prints the raw value of a key. Exits with 1 if the key does not exist.")
 final class GetCommand extends RecordCommand {
     @Parameters(paramLabel = "KEY", description = "such as config/db")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -22,18 +22,18 @@ final class GetCommand extends RecordCommand {
     @Option(
             names = "--revision",
             paramLabel = "N",
-            description = "as it was at this revision, if that is not forgotten")
+            description = "read at this revision, unless it has been compacted")
     private @Nullable Long revision;
 
-    @Option(names = "--stale", description = "what the asked node has, which may be behind; goes without a leader too")
+    @Option(names = "--stale", description = "read the node's local state, which may be stale; works without a leader")
     private boolean isStale;
 
-    @Option(names = "--json", description = "the whole record, as the HTTP API has it")
+    @Option(names = "--json", description = "print the whole record, in the JSON of the HTTP API")
     private boolean isJson;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "do not say that there is no such key")
+            description = "do not report a missing key")
     private boolean isQuiet;
 
     GetCommand(Terminal terminal) {

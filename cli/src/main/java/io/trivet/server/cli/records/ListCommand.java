@@ -19,43 +19,43 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Lists keys, sorted, with their values: a line each, with a tab between the two.",
-            "What cannot stand in a line is written as \\n, \\t, \\\\ or \\x1b. On a terminal long values are cut off."
+            "Lists keys in order, one per line, each followed by a tab and its value.",
+            "Special characters are escaped as \\n, \\t, \\\\ or \\x1b. On a terminal, long values are truncated."
         })
 final class ListCommand extends RecordCommand {
     private static final int PAGE = 1000;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "what the keys begin with; all keys without it")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
 
     @ArgGroup
     private @Nullable Form form;
 
-    @Option(names = "--limit", paramLabel = "N", converter = FlagConverter.Limit.class, description = "at most so many")
+    @Option(names = "--limit", paramLabel = "N", converter = FlagConverter.Limit.class, description = "list at most this many")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--reverse", description = "the last key first")
+    @Option(names = "--reverse", description = "list in descending order")
     private boolean isReverse;
 
     @Option(
             names = "--revision",
             paramLabel = "N",
-            description = "as it was at this revision, if that is not forgotten")
+            description = "read at this revision, unless it has been compacted")
     private @Nullable Long revision;
 
     static final class Form {
-        @Option(names = "--keys", description = "keys alone, as they are")
+        @Option(names = "--keys", description = "print only the keys, unescaped")
         private boolean isKeys;
 
         @Option(
                 names = {"-0", "--null"},
-                description = "the same, with a zero byte behind each key, for xargs -0")
+                description = "print only the keys, NUL-terminated, for xargs -0")
         private boolean isNull;
 
-        @Option(names = "--tree", description = "as folders, at each / in the keys")
+        @Option(names = "--tree", description = "print a tree, splitting keys at each /")
         private boolean isTree;
 
-        @Option(names = "--json", description = "a record a line, as the HTTP API has it")
+        @Option(names = "--json", description = "print one record per line, in the JSON of the HTTP API")
         private boolean isJson;
     }
 

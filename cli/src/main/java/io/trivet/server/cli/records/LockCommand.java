@@ -21,14 +21,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "lock",
         description = {
-            "Waits for a lock, runs a command while it is held, and ends with the exit code of that.",
-            "The lock is released when all that the command has started has ended too.",
-            "Ends with 1 when another client still has the lock, and with 11 when it was lost: then the command was ended, with all that it started."
+            "Acquires a lock, runs a command while holding it, and exits with the command's exit code.",
+            "The lock is released once the command and all its child processes have exited.",
+            "Exits with 1 if another client still holds the lock. If the lock is lost, it terminates the "
+                    + "command and its child processes, and exits with 11."
         },
         footer = {
             "",
-            "The command finds the lock in its environment: TRIVET_LOCK_KEY, TRIVET_LOCK_TOKEN, and TRIVET_LOCK for requests that",
-            "are to be done only while it is held: curl -H \"Kv-Lock: $TRIVET_LOCK\" …"
+            "The command's environment has TRIVET_LOCK_KEY, the fencing token TRIVET_LOCK_TOKEN, and TRIVET_LOCK.",
+            "To make a write conditional on the lock: curl -H \"Kv-Lock: $TRIVET_LOCK\" …"
         })
 final class LockCommand extends RecordCommand {
     private static final int CANNOT_RUN = 126;
@@ -40,7 +41,7 @@ final class LockCommand extends RecordCommand {
     /** How long processes that the command has left may take to end before a person is told what is waited for. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "the lock, which is a key, such as jobs/nightly")
+    @Parameters(index = "0", paramLabel = "NAME", description = "the key of the lock, such as jobs/nightly")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String name;
 
@@ -48,7 +49,7 @@ final class LockCommand extends RecordCommand {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "the command with its arguments, behind --")
+            description = "the command and its arguments, after --")
     private List<String> command = List.of();
 
     @Option(
@@ -56,20 +57,20 @@ final class LockCommand extends RecordCommand {
             paramLabel = "TIME",
             converter = FlagConverter.Wait.class,
             description =
-                    "how long to wait for the lock, such as 10s, or 0 for not at all; however long it takes without this")
+                    "how long to wait for the lock, such as 10s, or 0 not to wait; by default indefinitely")
     private @Nullable Duration wait;
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
             converter = FlagConverter.LockTime.class,
-            description = "how long it stays locked if this process is killed or cut off; 30s without this")
+            description = "the TTL, within which the lock expires if this process dies or is cut off; by default 30s")
     private Duration ttl = Duration.ofSeconds(30);
 
     @Option(
             names = "--value",
             paramLabel = "TEXT",
-            description = "who has the lock, for others; host and process without this")
+            description = "identifies the holder to other clients; by default host and process")
     private String value = System.getProperty("trivet.host", "localhost") + " pid "
             + ProcessHandle.current().pid();
 

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 /** {@code trivet put}. */
 @Command(
         name = "put",
-        description = "Writes a value. Ends with 1 when a condition does not hold.",
-        footer = {"", "A value that begins with a dash stands behind --, such as: put temperature -- -5"})
+        description = "Writes a value. Exits with 1 if a condition fails.",
+        footer = {"", "Put -- before a value that starts with a dash: put temperature -- -5"})
 final class PutCommand extends RecordCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "such as config/db")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -27,11 +27,11 @@ final class PutCommand extends RecordCommand {
     @Parameters(
             index = "1",
             paramLabel = "VALUE",
-            description = "the value; or - for what comes from standard input, or @FILE for what is in a file")
+            description = "the value, - for standard input, or @FILE to read a file")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String value;
 
-    @Option(names = "--literal", description = "take VALUE as it is, also if it is - or begins with @")
+    @Option(names = "--literal", description = "take VALUE literally, even if it is - or starts with @")
     private boolean isLiteral;
 
     @ArgGroup
@@ -47,16 +47,16 @@ final class PutCommand extends RecordCommand {
     private boolean isJson;
 
     static final class Condition {
-        @Option(names = "--if-absent", description = "only if there is no such key")
+        @Option(names = "--if-absent", description = "only if the key does not exist")
         private boolean isAbsent;
 
-        @Option(names = "--if-present", description = "only if there is such a key")
+        @Option(names = "--if-present", description = "only if the key exists")
         private boolean isPresent;
 
         @Option(
                 names = "--if-revision",
                 paramLabel = "N",
-                description = "only if the record still has this mod_revision, which get --json tells")
+                description = "only if the record still has this mod_revision (see get --json)")
         private @Nullable Long revision;
 
         private void addTo(WriteOptions options) {
@@ -75,10 +75,10 @@ final class PutCommand extends RecordCommand {
                 names = "--ttl",
                 paramLabel = "TIME",
                 converter = FlagConverter.Time.class,
-                description = "delete it after this time, such as 30s")
+                description = "expire the record after this time, such as 30s")
         private @Nullable Duration ttl;
 
-        @Option(names = "--keep-ttl", description = "it stays as long as the record that it replaces")
+        @Option(names = "--keep-ttl", description = "keep the expiry of the record that it replaces")
         private boolean isKept;
 
         private void addTo(WriteOptions options) {

@@ -44,7 +44,7 @@ public abstract class RecordCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "TIME",
             converter = FlagConverter.Time.class,
-            description = "how long to try, through one node after the other, such as 500ms; 15s without this")
+            description = "how long to retry across the nodes, such as 500ms; by default 15s")
     private Duration timeout = Duration.ofSeconds(15);
 
     @Spec

@@ -13,19 +13,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "txn",
         description = {
-            "Does several things at once, or none of them, if all comparisons hold.",
-            "Ends with 1 when they do not: what stands under else is done then."
+            "Runs a transaction: applies its operations atomically if all comparisons hold.",
+            "Otherwise it runs the else branch and exits with 1."
         },
-        footer = {"", "Such as: txn '{\"then\": [{\"op\": \"add\", \"key\": \"visits\", \"by\": 1}]}'"})
+        footer = {"", "Example: txn '{\"then\": [{\"op\": \"add\", \"key\": \"visits\", \"by\": 1}]}'"})
 final class TxnCommand extends RecordCommand {
     @Parameters(
             paramLabel = "JSON",
             description =
-                    "what POST /v1/txn takes; or - for what comes from standard input, or @FILE for what is in a file")
+                    "the request body of POST /v1/txn, - for standard input, or @FILE to read a file")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String transaction;
 
-    @Option(names = "--json", description = "print the answer as JSON on a terminal too")
+    @Option(names = "--json", description = "print the response as JSON, even on a terminal")
     private boolean isJson;
 
     TxnCommand(Terminal terminal) {

@@ -32,36 +32,37 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "watch",
         description = {
-            "Tells of changes as they come, until Ctrl-C: a line each, with tabs between time, put, delete or expire, key, and value.",
-            "It goes on through another node when one fails, and misses nothing."
+            "Streams changes until Ctrl-C, one per line. The tab-separated fields are time, type (put, delete"
+                    + " or expire), key and value.",
+            "If a node fails, the watch resumes on another without missing a change."
         })
 final class WatchCommand extends RecordCommand {
     private static final String FORGOTTEN = "compacted";
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "what the keys begin with; all keys without it")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
 
-    @Option(names = "--exact", description = "the key PREFIX alone, and not all that begin with it")
+    @Option(names = "--exact", description = "watch only the key PREFIX itself")
     private boolean isExact;
 
-    @Option(names = "--initial", description = "first what there is, sorted by key, then the changes")
+    @Option(names = "--initial", description = "print the existing records first, sorted by key")
     private boolean isInitial;
 
     @Option(
             names = "--from",
             paramLabel = "N",
             converter = FirstRevision.class,
-            description = "begin with the changes of this revision, if they are not forgotten; or oldest")
+            description = "start at this revision, unless it has been compacted; or oldest")
     private @Nullable Long from;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             converter = FlagConverter.Limit.class,
-            description = "end after so many lines")
+            description = "exit after this many lines")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--json", description = "a change a line, as the HTTP API has it, with its revision")
+    @Option(names = "--json", description = "print one change per line with its revision, in the JSON of the HTTP API")
     private boolean isJson;
 
     private static final long OLDEST = 0;

@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "takeover",
         description = {
-            "Makes the members that are left a cluster of their own, when the majority is lost.",
-            "It shows what it would do, and asks first. Writes that only the lost members have will be missing.",
-            "With --planned it moves the votes of a running cluster to other members, and loses nothing."
+            "Disaster recovery: forms a new cluster from the surviving members after quorum is lost.",
+            "It shows its plan and asks for confirmation. Writes that only the lost members have will be missing.",
+            "With --planned, it switches a running cluster over to other voters, without data loss."
         },
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
@@ -40,19 +40,19 @@ public final class TakeoverCommand implements Callable<Integer> {
     @Option(
             names = "--lost",
             paramLabel = "NAMES",
-            description = "all members that do not answer, such as node1,node2,node3; they are left out for ever")
+            description = "all unreachable members, such as node1,node2,node3; they are excluded permanently")
     private List<String> lost = List.of();
 
-    @Option(names = "--yes", description = "does not ask; needs --lost")
+    @Option(names = "--yes", description = "skips the confirmation; needs --lost")
     private boolean yes;
 
-    @Option(names = "--planned", description = "moves the votes while the cluster serves; needs --voters")
+    @Option(names = "--planned", description = "switches voters while the cluster is online; needs --voters")
     private boolean planned;
 
     @Option(
             names = "--voters",
             paramLabel = "NAMES",
-            description = "the members that are to vote, such as node4,node5,node6; all others become observers")
+            description = "the new voters, such as node4,node5,node6; all other members become observers")
     private List<String> voters = List.of();
 
     @Mixin

@@ -34,21 +34,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Writes records to standard output for import, all of one revision: JSON, a record a line.",
-            "The last line has \"end\":true. Without it the export is not whole."
+            "Exports the records at one revision to standard output, as NDJSON for import.",
+            "The last line has \"end\":true. Without it, the export is incomplete."
         })
 public final class ExportCommand extends RecordCommand {
     private static final int PAGE = 1000;
     private static final long PAGE_BYTES = 8 << 20;
     private static final JsonFactory JSON = new JsonFactory();
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "what the keys begin with; all keys without it")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
 
     @Option(
             names = "--revision",
             paramLabel = "N",
-            description = "as it was at this revision, if that is not forgotten")
+            description = "read at this revision, unless it has been compacted")
     private @Nullable Long revision;
 
     @Option(
@@ -61,14 +61,14 @@ public final class ExportCommand extends RecordCommand {
             names = "--backup",
             paramLabel = "FILE",
             description =
-                    "from a backup that trivet snapshot has saved, or a snapshot of etcd, and not from the cluster")
+                    "read from a backup or an etcd snapshot instead of the cluster")
     private @Nullable Path backup;
 
     @Option(
             names = "--tmp",
             paramLabel = "DIR",
             description =
-                    "where the backup is extracted to for a while, which takes its space once more; by default beside it")
+                    "the temporary directory for the extracted backup, which needs as much space again; by default that of the backup")
     private @Nullable Path temporary;
 
     public ExportCommand(Terminal terminal) {

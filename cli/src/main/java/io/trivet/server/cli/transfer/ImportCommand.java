@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Writes the records of a file: one that export has written, consul kv export, or etcdctl get --prefix \"\" -w json.",
-            "Records that are the same already are not written again, and keys that the file does not have stay. So it can be"
-                    + " repeated, also after it was interrupted."
+            "Imports records from the output of export, consul kv export, or etcdctl get --prefix \"\" -w json.",
+            "Unchanged records are skipped, and keys that are not in the file are kept. So it is safe to "
+                    + "retry, even after an interruption."
         })
 public final class ImportCommand extends RecordCommand {
     /** So many records are named; then it is only told how many more there are. */
@@ -42,24 +42,24 @@ public final class ImportCommand extends RecordCommand {
 
     @Option(
             names = {"-n", "--dry-run"},
-            description = "write nothing, and say what would be written")
+            description = "print what would be written, without writing")
     private boolean isDryRun;
 
-    @Option(names = "--if-absent", description = "only keys that do not exist yet; the others stay as they are")
+    @Option(names = "--if-absent", description = "import only keys that do not exist yet")
     private boolean onlyAbsent;
 
-    @Option(names = "--strip", paramLabel = "PREFIX", description = "take this away from the beginning of all keys")
+    @Option(names = "--strip", paramLabel = "PREFIX", description = "remove this prefix from all keys")
     private String strip = "";
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "put this before all keys, after --strip")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "add this prefix to all keys, after --strip")
     private String prefix = "";
 
     @Option(
             names = "--partial",
-            description = "take a file that lacks something, such as what grep leaves of an export")
+            description = "accept an incomplete file, such as an export filtered with grep")
     private boolean isPartial;
 
-    @Option(names = "--json", description = "print what was done as JSON")
+    @Option(names = "--json", description = "print the summary as JSON")
     private boolean isJson;
 
     private final Tally tally = new Tally();
