@@ -25,46 +25,46 @@ public final class Bench {
     static final int CANNOT_RUN = 2;
 
     private static final String HELP = """
-            Usage: bin/bench run [OPTION…]         makes load on a cluster, of its own unless told otherwise
+            Usage: bin/bench run [OPTION…]         generates load; starts its own cluster by default
 
               --workload W       set, get, mixed (nine gets for each set), cas (conditional sets), list (pages of 100)
                                  or txn (a compare and two puts); mixed by default
-              --clients N        how many clients, each with a connection and one call at a time; 64 by default
+              --clients N        how many clients, each with a connection and one request at a time; 64 by default
               --value-size N     bytes of a value; 256 by default. Keys have 16
-              --keys N           how many keys, written before and drawn evenly; 100000 by default
-              --seconds N        how long is measured; 30 by default
-              --warm-up N        how many seconds of the same load go before; 10 by default
-              --rate N           calls a second, evenly spread, each timed from when it was due;
-                                 without it each client calls again as soon as it has its answer
+              --keys N           how many keys, preloaded and chosen uniformly; 100000 by default
+              --seconds N        how long to measure; 30 by default
+              --warm-up N        seconds of warm-up with the same load; 10 by default
+              --rate N           requests per second (open loop), each timed from when it was due;
+                                 without it each client sends its next request after the response (closed loop)
               --consistency C    linearizable or stale, of gets; linearizable by default
               --endpoints A,B…   addresses such as http://127.0.0.1:8001; three nodes of its own by default.
                                  The keys bench-0000000000 and so on are overwritten. For https:// the CA has to be one that
                                  the generator's JVM trusts: TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE
-              --tls              the nodes of its own speak TLS, with each other and with clients
-              --report DIR       where result.json, report.html and the nodes' folders go; data/bench by default
+              --tls              its own nodes use TLS, for peers and clients
+              --report DIR       where result.json, report.html and the nodes' directories go; data/bench by default
 
             Usage: bin/bench compare [OPTION…]     the same load on three nodes of Trivet and of each peer, and for gets on a
-                                                   server that answers a constant
+                                                   server that returns a constant response
 
               --with PEER        etcd or zookeeper; may be given twice, and left out
-              --workloads A,B…   set, get, mixed, cas, list, txn, stale (gets of what a node has); set,get,mixed by default;
+              --workloads A,B…   set, get, mixed, cas, list, txn, stale (stale gets); set,get,mixed by default;
                                  zookeeper takes no part in list and txn
                                  As the API server of Kubernetes, over gRPC, with keys and sizes of their own:
-                                 k8s-list        reads 10,000 objects of 4 KiB in one answer; 3 clients at most
+                                 k8s-list        reads 10,000 objects of 4 KiB in one response; 3 clients at most
                                  k8s-page        reads them in pages of 500; 3 clients at most
                                  k8s-update      updates them; an update ends when 5 watchers have its event too
                                  k8s-heartbeat   updates the leases of 5,000 nodes
                                  k8s-event       creates events that expire
               --clients N,M…     how many clients; 64 by default
               --settle N         how many seconds each system serves before the first round, all workloads together: a JVM
-                                 goes on getting faster for minutes; 60 by default
-              --rounds N         how often each has its turn; 5 by default
+                                 keeps warming up for minutes; 60 by default
+              --rounds N         how many turns each system gets; 5 by default
               --seconds N        how long each turn is measured; 10 by default
-              --warm-up N        how many seconds of the same load go before; 3 by default
+              --warm-up N        seconds of warm-up with the same load; 3 by default
               --value-size N, --keys N, --report DIR   as above; data/compare by default
 
             Usage: bin/bench large [OPTION…]       fills a store with large objects, then reads, lists, counts and updates them as
-                                                   Kubernetes does; with the bytes that a node writes to disk for each that is sent
+                                                   Kubernetes does; also reports write amplification
               --with etcd        measures three members of etcd too
               --objects N        how many; 150000 by default. Each node needs twice their size on disk
               --value-size N     bytes of an object; 6000 by default
@@ -73,34 +73,34 @@ public final class Bench {
               --rounds N         in how many turns each system does each phase; 5 by default
               --seconds N        how long a turn of reads lasts; 3 by default
               --endpoints A,B…   as above, without TLS. It writes under /registry/pods/, which must be empty, and compacts
-              --report DIR       where the nodes' folders go; data/large by default
-            Usage: bin/bench watch [OPTION…]       how many changes a second watchers of all keys hear of, and how soon after a set's
-                                                   answer
+              --report DIR       where the nodes' directories go; data/large by default
+            Usage: bin/bench watch [OPTION…]       how many events per second watchers of all keys receive, and how soon after a set's
+                                                   response
 
               --with etcd        measures three members of etcd too
               --watchers N,M…    how many watchers; 1,100,1000 by default
-              --rate N           sets a second while it is measured how soon; 1000 by default
+              --rate N           sets per second while latency is measured; 1000 by default
               --settle N, --rounds N, --seconds N, --warm-up N, --value-size N, --report DIR
                                  as above; data/watch by default
 
-            Usage: bin/bench failover [OPTION…]    how long no write is acknowledged when the leader is killed, stopped, frozen or cut
-                                                   off; that it is cut off needs root
+            Usage: bin/bench failover [OPTION…]    how long writes are unavailable when the leader is killed, stopped, frozen or
+                                                   partitioned; partitions need root
 
               --with etcd        measures three members of etcd too
               --settle N         how many seconds each system serves before the first failure; 20 by default
               --rounds N         how often each failure strikes each system, in turn; 7 by default
-              --share N          lets nothing fail: gives each member N percent of a core while clients write and hold
+              --share N          injects no failure: throttles each member to N percent of a CPU while clients write and hold
                                  sessions, and counts what they notice; needs root
               --seconds N        how long, in each round; 60 by default
-              --report DIR       where the nodes' folders go; data/failover by default
+              --report DIR       where the nodes' directories go; data/failover by default
 
-            Usage: bin/bench micro [PATTERN…] [OPTION…]   measures single steps with JMH: applying, reading, encoding
+            Usage: bin/bench micro [PATTERN…] [OPTION…]   runs JMH microbenchmarks: applying, reading, encoding
 
-              PATTERN            a regular expression that finds names; all benchmarks by default
-              OPTION             an option of JMH: -l lists the benchmarks, -prof gc counts garbage, -f 5 takes five JVMs
+              PATTERN            a regular expression for benchmark names; all benchmarks by default
+              OPTION             an option of JMH: -l lists the benchmarks, -prof gc measures allocation, -f 5 forks five JVMs
 
             TRIVET_JAVA_OPTS goes to the nodes. Everything that is read is checked.
-            Exit code: 0 measured, 1 an answer was wrong, 2 it could not run.
+            Exit code: 0 measured, 1 a response was wrong, 2 it could not run.
             """;
 
     private Bench() {}

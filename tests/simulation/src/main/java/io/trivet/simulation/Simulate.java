@@ -26,14 +26,14 @@ public final class Simulate {
 
     private static final String HELP = """
             Usage: bin/simulate [OPTION…]          runs clusters in simulated time, one for each seed, until a check fails
-                   bin/simulate --seed N           runs the one of this seed again
+                   bin/simulate --seed N           replays the run with this seed
 
-              --seed N        which run
-              --from N        the seed of the first of many runs; drawn and printed by default
-              --runs N        how many; 1000 by default
-              --trace FILE    with --seed: writes what happened; of a run that fails, the fewest steps that still do
+              --seed N        the seed to replay
+              --from N        the seed of the first of many runs; random and printed by default
+              --runs N        how many runs; 1000 by default
+              --trace FILE    with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail
 
-            Exit code: 0 every check holds, 1 a violation was found, 2 it could not run.
+            Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.
             """;
 
     private Simulate() {}

@@ -11,30 +11,30 @@ import java.util.List;
 public final class Torture {
 
     private static final String HELP = """
-            Usage: bin/torture [OPTION…]           breaks a cluster of its own under load and checks every answer
-                   bin/torture check HISTORY       checks a history that was recorded before
+            Usage: bin/torture [OPTION…]           injects faults into its own cluster under load and checks every response
+                   bin/torture check HISTORY       checks a recorded history
                    bin/torture takeover [OPTION…]  loses a site under load, lets the other take over, and checks what is lost
 
               --seconds N     how long the load and the faults last; 60 by default
-              --seed N        of the faults and the operations; drawn and printed by default
+              --seed N        of the faults and the operations; random and printed by default
               --nodes N       how many nodes; 3 by default
               --observers N   how many of them never vote; 0 by default. The first of these loses a tenth of its packets
-              --clients N     how many clients, each with one call at a time; 8 by default
+              --clients N     how many clients, each with one request at a time; 8 by default
               --faults A,B…   the kinds of faults, or none; all of them by default:
                               KINDS
               --at-once N     how many faults may overlap, 1 or 2; 2 by default
-              --tls           the nodes speak TLS, with each other and with clients
-              --tokens        the nodes ask for tokens
-              --etcd          half of the clients speak etcd's API, about the same keys
-              --report DIR    where the history, report.html and the nodes' folders go; data/torture/seed-N by default
+              --tls           the nodes use TLS, for peers and clients
+              --tokens        the nodes require tokens
+              --etcd          half of the clients use etcd's API, on the same keys
+              --report DIR    where the history, report.html and the nodes' directories go; data/torture/seed-N by default
 
-            takeover runs with tokens. The nodes that are left join just before the loss, and the lost ones return one by one.
+            takeover runs with tokens. The surviving nodes join just before the loss, and the lost ones return one by one.
             It has --seconds (20 by default), --seed and --report, and:
               --one-site      two of three voters are lost, instead of three voters with three observers 20 ms away
-              --kills N       how often the command and nodes that are left are killed during the takeover; 0 by default
+              --kills N       how often the command and surviving nodes are killed during the takeover; 0 by default
               --loss N        how many seconds of acknowledged writes may be lost; 1 by default
 
-            Exit code: 0 every check holds, 1 a violation was found, 2 it could not run.
+            Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.
             """;
 
     private Torture() {}
