@@ -6,6 +6,7 @@ import io.trivet.torture.client.KvClient;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -48,6 +49,11 @@ public final class EtcdTarget implements GrpcTarget {
                 channels.connector(linearizable),
                 "JSON",
                 (loop, client) -> new EtcdGateway(loop, member(client), linearizable));
+    }
+
+    /** The members' addresses for clients. */
+    public List<URI> endpoints() {
+        return cluster.endpoints();
     }
 
     private URI member(int client) {
