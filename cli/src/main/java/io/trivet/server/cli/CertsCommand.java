@@ -59,7 +59,9 @@ final class CertsCommand implements Callable<Integer> {
     @Option(
             names = "--client",
             paramLabel = "NAME",
-            description = "creates a certificate for this client; may be repeated")
+            description =
+                    "creates a certificate for this client; may be repeated. Use another DIR than for the members:"
+                            + " a certificate from their CA also opens the Raft port")
     private List<String> clients = List.of();
 
     @Option(

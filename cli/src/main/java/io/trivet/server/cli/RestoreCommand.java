@@ -46,10 +46,7 @@ final class RestoreCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path config;
 
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "overrides a setting, as for the server")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "overrides a setting, as for the server")
     private List<String> overrides = List.of();
 
     @Option(
@@ -63,7 +60,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--move-aside",
-            description = "renames an existing data directory with a timestamp; otherwise an existing directory is an error")
+            description =
+                    "renames an existing data directory with a timestamp; otherwise an existing directory is an error")
     private boolean moveAside;
 
     @Option(

@@ -42,8 +42,8 @@ public final class Settings {
     private static final Pattern INDEX = Pattern.compile("\\[(?:0|[1-9][0-9]{0,3})]");
     private static final int CORES = Runtime.getRuntime().availableProcessors();
 
-    static final Setting<String> NODE_ID = setting(
-            "node_id", name(32), "node1", "The id of this node in members; required if members are listed.");
+    static final Setting<String> NODE_ID =
+            setting("node_id", name(32), "node1", "The id of this node in members; required if members are listed.");
     static final Setting<Path> DATA_DIR = setting(
             "data_dir",
             path(),
@@ -122,8 +122,11 @@ public final class Settings {
             "The server certificate for clients, in PEM, with its intermediate certificates; enables TLS.");
     static final Setting<Path> HTTP_KEY =
             setting("http.tls.key", file(), "none", "The unencrypted private key of that certificate.");
-    static final Setting<Path> CLIENT_CA =
-            setting("http.tls.client_ca", file(), "none", "If set, every client needs a certificate from this CA (mutual TLS).");
+    static final Setting<Path> CLIENT_CA = setting(
+            "http.tls.client_ca",
+            file(),
+            "none",
+            "If set, every client needs a certificate from this CA (mutual TLS).");
     static final Setting<Boolean> HTTP_TLS_OPTIONAL = setting(
             "http.tls.optional",
             yesOrNo(),
@@ -204,10 +207,7 @@ public final class Settings {
             "none",
             "A token with full access. It enables authentication: without it, every client has full access.");
     static final Setting<Path> ROOT_TOKEN_FILE = setting(
-            "auth.root_token_file",
-            file(),
-            "none",
-            "A file with the root token, which is reloaded when it changes.");
+            "auth.root_token_file", file(), "none", "A file with the root token, which is reloaded when it changes.");
     static final Setting<Boolean> CLIENT_CERTIFICATES = setting(
             "auth.client_certificates",
             yesOrNo(),
@@ -220,8 +220,8 @@ public final class Settings {
             setting("limits.max_key", smallSize("1B", "4096B"), "4096", "The maximum size of a key.");
     static final Setting<Integer> MAX_VALUE =
             setting("limits.max_value", smallSize("1B", "16MiB"), "1536KiB", "The maximum size of a value.");
-    static final Setting<Integer> MAX_CONTENT_TYPE =
-            setting("limits.max_content_type", smallSize("1B", "4096B"), "255", "The maximum length of a content type.");
+    static final Setting<Integer> MAX_CONTENT_TYPE = setting(
+            "limits.max_content_type", smallSize("1B", "4096B"), "255", "The maximum length of a content type.");
     static final Setting<Duration> DEFAULT_TIMEOUT = setting(
             "limits.default_timeout",
             duration("1ms", "60s"),
@@ -300,10 +300,13 @@ public final class Settings {
             "5m",
             "The minimum time before a revision is compacted, however many revisions that retains.");
     static final Setting<Duration> RETENTION_INTERVAL = setting(
-            "retention.interval", duration("10ms", "1h"), "1s", "How often the leader checks whether compaction is due.");
+            "retention.interval",
+            duration("10ms", "1h"),
+            "1s",
+            "How often the leader checks whether compaction is due.");
 
-    static final Setting<Long> BLOCK_CACHE =
-            setting("storage.block_cache", size("1MiB", "1024GiB"), "48MiB", "Memory for caching blocks read from disk.");
+    static final Setting<Long> BLOCK_CACHE = setting(
+            "storage.block_cache", size("1MiB", "1024GiB"), "48MiB", "Memory for caching blocks read from disk.");
     static final Setting<Long> ROW_CACHE = setting(
             "storage.row_cache",
             size("1MiB", "1GiB"),
@@ -313,10 +316,7 @@ public final class Settings {
             setting("storage.write_buffer", size("1MiB", "1GiB"), "32MiB", "Memory for data not yet written to disk.");
 
     static final Setting<Boolean> REPAIR = setting(
-            "storage.repair",
-            yesOrNo(),
-            "true",
-            "Whether a node with corrupt data repairs itself at its next start.");
+            "storage.repair", yesOrNo(), "true", "Whether a node with corrupt data repairs itself at its next start.");
     static final Setting<Integer> MAX_REPAIRS = setting(
             "storage.max_repairs_per_day",
             integer(1, 1000),
@@ -340,8 +340,8 @@ public final class Settings {
             size("1KiB", "1024GiB"),
             "100MiB",
             "The size at which the file is rotated; the old one gets the suffix .1.");
-    static final Setting<Integer> AUDIT_MAX_FILES = setting(
-            "audit.max_files", integer(2, 10_000), "10", "How many files are kept, including the current one.");
+    static final Setting<Integer> AUDIT_MAX_FILES =
+            setting("audit.max_files", integer(2, 10_000), "10", "How many files are kept, including the current one.");
 
     private Settings() {}
 

@@ -110,7 +110,7 @@ final class AccountCopy {
                     + (accounts.getEnabled() ? "; authentication is on, as in etcd" : ""));
         }
         if (accounts.getEnabled()) {
-            screen.say("trivet and its backups need a token now: see Migrate in docs/command-line.md");
+            screen.say("trivet and its backups need a token now: see docs/move-from-etcd.md");
         }
         if (!losing.isEmpty()) {
             screen.say("users whose password does not come along: " + Text.line(String.join(", ", losing)));

@@ -52,12 +52,15 @@ public final class Endpoints {
             paramLabel = "HOST:PORT",
             description = {
                 "a node to connect to, with https:// for TLS; may be repeated",
-                "The default is the members in --config, or else the nodes in the environment variable "
-                        + VARIABLE + " (separated by commas or spaces), or else 127.0.0.1 on ports 8001 to 8003 and 8080."
+                "The default is the members in --config, or else the nodes in the environment variable " + VARIABLE
+                        + " (separated by commas or spaces), or else 127.0.0.1 on ports 8001 to 8003 and 8080."
             })
     private List<String> given = List.of();
 
-    @Option(names = "--config", paramLabel = "FILE", description = "a node's configuration, whose members are the endpoints")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "a node's configuration, whose members are the endpoints")
     private @Nullable Path config;
 
     @Option(

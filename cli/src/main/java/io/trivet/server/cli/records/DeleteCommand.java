@@ -13,8 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code trivet delete}. */
 @Command(
         name = "delete",
-        description =
-                "Deletes a key, or all keys with a prefix. Exits with 0 even if there is nothing to delete.")
+        description = "Deletes a key, or all keys with a prefix. Exits with 0 even if there is nothing to delete.")
 final class DeleteCommand extends RecordCommand {
     @Parameters(paramLabel = "KEY", description = "such as config/db")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -26,8 +25,7 @@ final class DeleteCommand extends RecordCommand {
     @Option(
             names = "--if-revision",
             paramLabel = "N",
-            description =
-                    "only if the record still has this mod_revision (see get --json); otherwise exit with 1")
+            description = "only if the record still has this mod_revision (see get --json); otherwise exit with 1")
     private @Nullable Long revision;
 
     @Option(names = "--json", description = "print the number of deleted keys as JSON")

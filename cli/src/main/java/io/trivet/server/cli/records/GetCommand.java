@@ -11,18 +11,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code trivet get}. */
-@Command(
-        name = "get",
-        description = "Prints the raw value of a key. Exits with 1 if the key does not exist.")
+@Command(name = "get", description = "Prints the raw value of a key. Exits with 1 if the key does not exist.")
 final class GetCommand extends RecordCommand {
     @Parameters(paramLabel = "KEY", description = "such as config/db")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
 
-    @Option(
-            names = "--revision",
-            paramLabel = "N",
-            description = "read at this revision, unless it has been compacted")
+    @Option(names = "--revision", paramLabel = "N", description = "read at this revision, unless it has been compacted")
     private @Nullable Long revision;
 
     @Option(names = "--stale", description = "read the node's local state, which may be stale; works without a leader")

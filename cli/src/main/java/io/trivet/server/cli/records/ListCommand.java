@@ -31,16 +31,17 @@ final class ListCommand extends RecordCommand {
     @ArgGroup
     private @Nullable Form form;
 
-    @Option(names = "--limit", paramLabel = "N", converter = FlagConverter.Limit.class, description = "list at most this many")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            converter = FlagConverter.Limit.class,
+            description = "list at most this many")
     private long limit = Long.MAX_VALUE;
 
     @Option(names = "--reverse", description = "list in descending order")
     private boolean isReverse;
 
-    @Option(
-            names = "--revision",
-            paramLabel = "N",
-            description = "read at this revision, unless it has been compacted")
+    @Option(names = "--revision", paramLabel = "N", description = "read at this revision, unless it has been compacted")
     private @Nullable Long revision;
 
     static final class Form {

@@ -56,8 +56,7 @@ final class LockCommand extends RecordCommand {
             names = "--wait",
             paramLabel = "TIME",
             converter = FlagConverter.Wait.class,
-            description =
-                    "how long to wait for the lock, such as 10s, or 0 not to wait; by default indefinitely")
+            description = "how long to wait for the lock, such as 10s, or 0 not to wait; by default indefinitely")
     private @Nullable Duration wait;
 
     @Option(

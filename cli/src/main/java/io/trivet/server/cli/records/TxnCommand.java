@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
 final class TxnCommand extends RecordCommand {
     @Parameters(
             paramLabel = "JSON",
-            description =
-                    "the request body of POST /v1/txn, - for standard input, or @FILE to read a file")
+            description = "the request body of POST /v1/txn, - for standard input, or @FILE to read a file")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String transaction;
 

@@ -45,10 +45,7 @@ public final class ExportCommand extends RecordCommand {
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
 
-    @Option(
-            names = "--revision",
-            paramLabel = "N",
-            description = "read at this revision, unless it has been compacted")
+    @Option(names = "--revision", paramLabel = "N", description = "read at this revision, unless it has been compacted")
     private @Nullable Long revision;
 
     @Option(
@@ -60,8 +57,7 @@ public final class ExportCommand extends RecordCommand {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description =
-                    "read from a backup or an etcd snapshot instead of the cluster")
+            description = "read from a backup or an etcd snapshot instead of the cluster")
     private @Nullable Path backup;
 
     @Option(

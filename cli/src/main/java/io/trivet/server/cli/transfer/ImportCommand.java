@@ -54,9 +54,7 @@ public final class ImportCommand extends RecordCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "add this prefix to all keys, after --strip")
     private String prefix = "";
 
-    @Option(
-            names = "--partial",
-            description = "accept an incomplete file, such as an export filtered with grep")
+    @Option(names = "--partial", description = "accept an incomplete file, such as an export filtered with grep")
     private boolean isPartial;
 
     @Option(names = "--json", description = "print the summary as JSON")
