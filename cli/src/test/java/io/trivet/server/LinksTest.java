@@ -2,6 +2,7 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ class LinksTest {
     private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]*))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+    private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
     /** @param anchor empty if there is none */
     private record Link(Path page, Path target, String anchor) {}
@@ -45,7 +47,11 @@ class LinksTest {
     @Test
     void when_aPageIsPackaged_then_soIsWhatItLinksTo() throws IOException {
         List<Path> packaged = new ArrayList<>();
-        Files.readAllLines(ROOT.resolve("dist/files")).forEach(file -> packaged.add(ROOT.resolve(file)));
+        for (String entry : Files.readAllLines(ROOT.resolve("dist/files"))) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(entry))) {
+                files.forEach(packaged::add);
+            }
+        }
         List<Link> links = new ArrayList<>(links(ROOT.resolve("dist/README.md"), ROOT.resolve("README.md")));
         for (Path page : packaged.stream().filter(LinksTest::isPage).toList()) {
             links.addAll(links(page, page));
@@ -55,6 +61,46 @@ class LinksTest {
         assertFalse(links.isEmpty());
         links.removeIf(link -> packaged.stream().anyMatch(file -> file.startsWith(link.target)));
         assertEquals(List.of(), links, "dist/files lacks them");
+    }
+
+    @Test
+    void when_theManualHasAPage_then_itIsTwoClicksFromTheReadme() throws IOException {
+        Path index = ROOT.resolve("docs/README.md");
+        assertTrue(targets(ROOT.resolve("README.md")).contains(index));
+        List<Path> listed = targets(index);
+        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+            assertEquals(
+                    List.of(index),
+                    files.filter(file -> isPage(file) && !listed.contains(file)).toList());
+        }
+    }
+
+    /** Users keep their copies of {@code conf/alerts.yaml}. */
+    @Test
+    void when_aReleasedAlertNamesAnAnchor_then_itStays() throws IOException {
+        List<String> released = new ArrayList<>(List.of(
+                "a-certificate-ends",
+                "a-member-is-behind",
+                "a-node-is-unreachable",
+                "a-node-knows-no-leader",
+                "a-node-lags",
+                "clients-get-401-or-403",
+                "clients-get-429",
+                "clients-get-503",
+                "clients-get-504",
+                "everything-is-slow",
+                "snapshots-fail",
+                "space-is-short",
+                "the-audit-log-fails",
+                "the-leader-changes-again-and-again",
+                "there-is-no-leader",
+                "there-is-no-new-backup"));
+        released.removeAll(anchors(ROOT.resolve("docs/troubleshooting.md")));
+        assertEquals(List.of(), released);
+    }
+
+    private static List<Path> targets(Path page) throws IOException {
+        return links(page, page).stream().map(Link::target).toList();
     }
 
     private static boolean isPage(Path file) {
@@ -76,12 +122,13 @@ class LinksTest {
 
     /** As GitHub makes them. */
     private static List<String> anchors(Path page) throws IOException {
-        return HEADING.matcher(prose(page))
+        Stream<String> headings = HEADING.matcher(prose(page))
                 .results()
                 .map(heading -> heading.group(1)
                         .toLowerCase(Locale.ROOT)
                         .replaceAll("[^\\p{L}\\p{N} _-]", "")
-                        .replace(' ', '-'))
+                        .replace(' ', '-'));
+        return Stream.concat(headings, ANCHOR.matcher(prose(page)).results().map(tag -> tag.group(1)))
                 .toList();
     }
 
