@@ -17,6 +17,6 @@ data_dir: /var/lib/trivet
 
 # TLS for clients, and between the nodes. `trivet certs` makes the files for those who have none.
 #http:
-#  tls: {certificate: /etc/trivet/node1.crt, key: /etc/trivet/node1.key}
+#  tls: {certificate: /etc/trivet/node.crt, key: /etc/trivet/node.key}
 #raft:
-#  tls: {certificate: /etc/trivet/node1.crt, key: /etc/trivet/node1.key, ca: /etc/trivet/ca.crt}
+#  tls: {certificate: /etc/trivet/node.crt, key: /etc/trivet/node.key, ca: /etc/trivet/ca.crt}
