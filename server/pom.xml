@@ -165,7 +165,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The Java agent of docs/testing.md, section Sabotage; its one library stands beside it. -->
+            <!-- The Java agent of docs/torture.md, section Sabotage; its one library stands beside it. -->
             <id>sabotage</id>
             <goals>
               <goal>test-jar</goal>

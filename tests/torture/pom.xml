@@ -49,7 +49,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- Mutants of the checker and the tests that find them; docs/testing.md says how to run it. -->
+      <!-- Mutants of the checker and the tests that find them; docs/torture.md says how to run it. -->
       <id>mutation</id>
       <build>
         <plugins>

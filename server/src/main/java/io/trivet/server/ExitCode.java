@@ -3,7 +3,7 @@ package io.trivet.server;
 import io.trivet.server.folder.DataFolderException;
 
 /**
- * The exit codes of the process, for scripts and service managers; docs/operations.md lists them. 3 is missing here:
+ * The exit codes of the process, for scripts and service managers; docs/exit-codes.md lists them. 3 is missing here:
  * the JVM itself ends with it when it is out of memory.
  */
 public enum ExitCode {

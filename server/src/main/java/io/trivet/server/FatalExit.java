@@ -53,7 +53,7 @@ public final class FatalExit implements FatalErrorHandler {
         end.start();
     }
 
-    /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/operations.md. */
+    /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/exit-codes.md. */
     static ExitCode code(@Nullable Throwable storageFailure) {
         return storageFailure instanceof NewerFormatException || storageFailure instanceof DivergedException
                 ? ExitCode.DATA_FOLDER

@@ -283,7 +283,7 @@ public final class Node implements AutoCloseable {
                 && !store.accounts().isOn()
                 && !(isLocal && store.tokens().isEmpty())) {
             LOG.warn(
-                    "whoever reaches {} may read and change everything: docs/security.md says how to turn tokens on",
+                    "whoever reaches {} may read and change everything: docs/tokens.md says how to turn tokens on",
                     listen);
         }
     }

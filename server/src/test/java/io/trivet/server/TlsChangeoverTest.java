@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of docs/security.md by which a cluster turns on TLS between its members, while it serves. */
+/** The steps of docs/tls.md by which a cluster turns on TLS between its members, while it serves. */
 @Tag("gate")
 class TlsChangeoverTest {
     @TempDir

@@ -17,7 +17,7 @@ final class MissingCalls {
             Map.entry("Cluster/MemberUpdate", MEMBERS),
             Map.entry("Cluster/MemberPromote", "members vote by themselves once they have caught up"),
             Map.entry("Maintenance/Hash", "bin/trivet check compares the replicas"),
-            Map.entry("Maintenance/Downgrade", "docs/operations.md says how to go back to an older version"));
+            Map.entry("Maintenance/Downgrade", "docs/upgrade.md says how to go back to an older version"));
 
     private MissingCalls() {}
 

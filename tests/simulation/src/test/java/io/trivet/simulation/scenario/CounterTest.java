@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/testing.md. */
+/** The example of docs/simulation.md. */
 class CounterTest {
     private static final class Counter implements Scenario {
         private static final byte[] KEY = {'c'};

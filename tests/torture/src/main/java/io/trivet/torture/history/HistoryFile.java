@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Histories as files with one JSON object on each line, as described in docs/testing.md. */
+/** Histories as files with one JSON object on each line, as described in docs/torture.md. */
 public final class HistoryFile {
 
     private static final ObjectMapper JSON = new ObjectMapper();
