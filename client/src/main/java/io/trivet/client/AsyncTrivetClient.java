@@ -268,8 +268,8 @@ public final class AsyncTrivetClient {
         return new LockRequest(transport, key, filled(new LockOptions(), options), wait, timeout).send();
     }
 
-    public CompletableFuture<LockList> locks(Range range, Consumer<LockListOptions> options) {
-        Call call = rangeRead(LOCKS, range, filled(new LockListOptions(), options));
+    public CompletableFuture<LockList> locks(Range range, Consumer<ListOptions> options) {
+        Call call = rangeRead(LOCKS, range, filled(new ListOptions(), options));
         return transport.send(call, answer -> AdminJson.locks(Json.body(done(answer))));
     }
 

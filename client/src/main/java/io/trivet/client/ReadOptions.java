@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the options themselves
  */
-public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOptions, ListOptions, LockListOptions {
+public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOptions, ListOptions {
     private final Map<String, String> query = new TreeMap<>();
     private long minRevision;
     private @Nullable Duration timeout;

@@ -233,8 +233,8 @@ public final class TrivetClient implements AutoCloseable {
         return locks(range, o -> {});
     }
 
-    /** The same with another limit, or as a stale read. */
-    public LockList locks(Range range, Consumer<LockListOptions> options) {
+    /** The same with another limit, or as a stale read. The other options are only for records. */
+    public LockList locks(Range range, Consumer<ListOptions> options) {
         return read(async.locks(range, options));
     }
 
