@@ -16,7 +16,8 @@ enum Release {
     V0_2("95d12e7fe8af8743abb96fe915ba4c00dfe72754", 4),
     V0_3("6725cacbbbbe84f2eb5cb7174ab722975e8e9e0a", 5),
     V0_4("eb6e410bf01ea11e6ad51904dc43317483e9b225", 6),
-    V0_5("477f67159dd8e8bfe4c1ad2ea792cae5a6e3f77d", 7);
+    V0_5("477f67159dd8e8bfe4c1ad2ea792cae5a6e3f77d", 7),
+    V0_6("a27ead3acfbb59e6f2daaf9c2d911553ca17ecd7", 8);
 
     private static final Duration LIMIT = Duration.ofMinutes(15);
 

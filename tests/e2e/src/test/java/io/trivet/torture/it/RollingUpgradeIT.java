@@ -59,9 +59,15 @@ class RollingUpgradeIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:upgrade-0.5")
     void when_nodesOfTheFifthReleaseAreUpgraded_then_nothingIsLost() {
         upgrade(Release.V0_5);
+    }
+
+    @Test
+    @Tag("gate")
+    void when_nodesOfTheSixthReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.V0_6);
     }
 
     private void upgrade(Release release) {
