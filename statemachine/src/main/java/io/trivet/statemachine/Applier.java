@@ -16,6 +16,7 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.expiry.LockWaiters;
+import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
@@ -52,19 +53,19 @@ final class Applier {
     private final Database database;
     private final CurrentRecords latest;
     private final PublishedState published;
-    private final Compaction compaction;
+    private final RangeCounts counts;
     private final KeptOutcomes outcomes;
     private final Leases leases;
     private final LockWaiters waiters;
     private final Tokens tokens;
     private volatile @Nullable Throwable failure;
 
-    Applier(Database database, CurrentRecords latest, PublishedState published, Leases leases) {
+    Applier(Database database, CurrentRecords latest, PublishedState published, Leases leases, RangeCounts counts) {
+        this.counts = counts;
         this.leases = leases;
         this.database = database;
         this.latest = latest;
         this.published = published;
-        this.compaction = new Compaction(database, published);
         this.outcomes = new KeptOutcomes(database, MAX_OUTCOMES, MAX_OUTCOME_BYTES);
         this.waiters = new LockWaiters(database);
         this.tokens = new Tokens(database);
@@ -83,6 +84,23 @@ final class Applier {
             failure = e;
             throw e;
         }
+    }
+
+    /** See {@link Store#restoreTime}. */
+    boolean restoreTime(long millis, long term) {
+        if (millis <= leases.time().millis() && term <= leases.time().term()) {
+            return false;
+        }
+        try (ApplyBatch pending = batch()) {
+            leases.begin(pending.batch(), millis, term, pending.level());
+            pending.flush();
+            pending.write();
+        }
+        return true;
+    }
+
+    private ApplyBatch batch() {
+        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens);
     }
 
     /** See {@link KeptOutcomes#oldestMillis}. */
@@ -119,7 +137,7 @@ final class Applier {
 
     private List<List<Outcome>> applyAll(List<Entry> entries, List<Proposal> proposals, IntPredicate wanted) {
         List<List<Outcome>> done = new ArrayList<>(entries.size());
-        try (ApplyBatch pending = new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens)) {
+        try (ApplyBatch pending = batch()) {
             for (int i = 0; i < entries.size(); i++) {
                 List<Outcome> outcomesOfEntry = applyEntry(entries.get(i), proposals.get(i), pending);
                 done.add(wanted.test(i) ? outcomesOfEntry : List.of());
@@ -284,6 +302,7 @@ final class Applier {
 
     private static boolean readsDatabase(Command command) {
         return command instanceof Command.EndLease
+                || command instanceof Command.Compact
                 || command instanceof Command.Expire
                 || command instanceof Command.TakeOver
                 || command instanceof Command.Migrate
@@ -346,19 +365,16 @@ final class Applier {
         return version == null ? 0 : version.modRevision();
     }
 
-    /** Everything before it is written first: the changes to forget may be among it. */
+    /** Everything before it is written already: the changes to forget may be among that. */
     private Outcome compact(Entry entry, Command.Compact compact, ApplyBatch pending) {
         long revision = pending.state().revision();
         long target = Math.min(compact.revision(), revision);
-        boolean forgets = target > pending.state().compactedRevision();
-        if (forgets && !pending.isWritten()) {
-            pending.write();
-        }
         pending.advance(entry.index(), entry.term());
-        if (forgets) {
-            StoreState goal = pending.state().withCompactedRevision(target);
-            compaction.run(goal);
-            pending.compacted(goal);
+        if (target > pending.state().compactedRevision()) {
+            pending.compact(target);
+            // Readers learn that the past is compacted before its rows disappear.
+            published.publish(published.state().withCompactedRevision(target));
+            pending.write();
         }
         return new Outcome.Compacted(revision, pending.state().compactedRevision());
     }
@@ -396,12 +412,14 @@ final class Applier {
         Outcome outcome = step.apply(migrate, entry.index());
         pending.advance(entry.index(), entry.term());
         if (step.replacesRecords()) {
+            counts.forgetBefore(entry.index());
             published.publish(
                     published.state().withCompactedRevision(pending.state().compactedRevision()));
         }
         pending.write();
         published.publishRare(database);
         if (step.replacesRecords()) {
+            published.rewritten();
             published.replaced();
         }
         return outcome;

@@ -416,6 +416,12 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
+    /** Forgets the past before a revision, all of which must be in the database; see {@link #isWritten}. */
+    void compact(long revision) {
+        Compaction.into(database, batch, state.compactedRevision() + 1, revision + 1);
+        state = state.withCompactedRevision(revision);
+    }
+
     /** Raises the revision and forgets the past, all of which must be in the database; see {@link #isWritten}. */
     void rebase(long bump) {
         state = Rebase.into(database, batch, state, leases, level, bump);
@@ -471,11 +477,6 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             flushes = false;
             database.flush();
         }
-    }
-
-    /** Takes over what a compaction has written; nothing may be undecided. */
-    void compacted(StoreState written) {
-        state = written;
     }
 
     @Override

@@ -22,4 +22,10 @@ public interface ChangeListener {
 
     /** The store holds another content, in which any key may differ; or a takeover has raised and compacted its revision. */
     void replaced();
+
+    /**
+     * A migration may have changed the records of this revision in place, so that no change tells of it. What a client knows of that revision
+     * or an earlier one is void. {@link #replaced} follows.
+     */
+    default void rewritten(long revision) {}
 }

@@ -7,7 +7,6 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.Meta;
-import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.SupersededValues;
 import java.util.function.LongFunction;
 
@@ -20,13 +19,7 @@ final class Compaction {
     private static final long MAX_REVISIONS = 2_000;
     private static final int MAX_NOTES = 20_000;
 
-    private final Database database;
-    private final PublishedState published;
-
-    Compaction(Database database, PublishedState published) {
-        this.database = database;
-        this.published = published;
-    }
+    private Compaction() {}
 
     /** The last revision up to the target that has few deletions and long values before it; at least the next one. */
     static long step(View view, long target) {
@@ -43,28 +36,15 @@ final class Compaction {
         }
     }
 
-    /**
-     * Compacts. Readers learn of the new compacted revision before the first row disappears.
-     *
-     * @param goal the state to end in; everything but the applied index, the term, the clock and the compacted revision
-     *     is as published
-     */
-    void run(StoreState goal) {
-        StoreState start = published.state();
-        published.publish(start.withCompactedRevision(goal.compactedRevision()));
-        long first = start.compactedRevision() + 1;
-        long end = goal.compactedRevision() + 1;
-        try (Batch batch = database.batch();
-                Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
+    /** Has a batch delete the changes from one revision up to, but not including, another. */
+    static void into(Database database, Batch batch, long first, long end) {
+        try (Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
             for (; notes.hasRow(); notes.next()) {
                 batch.delete(Family.HISTORY, Keys.history(notes.value(), Keys.notedRevision(notes.key())));
             }
-            batch.delete(Family.HISTORY, Keys.note(first), Keys.note(end));
-            SupersededValues.delete(database, batch, first, end);
-            batch.delete(Family.CHANGES, Keys.change(first - 1, 0), Keys.change(end, 0)); // with a recalled revision
-            Meta.putState(batch, goal);
-            database.write(batch);
         }
-        published.publish(goal);
+        batch.delete(Family.HISTORY, Keys.note(first), Keys.note(end));
+        SupersededValues.delete(database, batch, first, end);
+        batch.delete(Family.CHANGES, Keys.change(first - 1, 0), Keys.change(end, 0)); // with a recalled revision
     }
 }

@@ -66,13 +66,14 @@ record OpenStore(
                 new PublishedState(state, Meta.membership(database), Meta.level(database), leases.time());
         published.publishRare(database);
         CurrentRecords latest = new CurrentRecords(database, rows);
-        Applier applier = new Applier(database, latest, published, leases);
+        RangeCounts counts = new RangeCounts();
+        Applier applier = new Applier(database, latest, published, leases, counts);
         return new OpenStore(
                 database,
                 published,
                 applier,
                 new Reader(database, latest, published),
-                new RangeCounts(),
+                counts,
                 new GarbageCollector(database, options));
     }
 

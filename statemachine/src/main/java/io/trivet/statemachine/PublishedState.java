@@ -84,6 +84,11 @@ final class PublishedState {
         listeners.forEach(ChangeListener::replaced);
     }
 
+    /** See {@link ChangeListener#rewritten}. */
+    void rewritten() {
+        listeners.forEach(listener -> listener.rewritten(state.compactedRevision()));
+    }
+
     void checked(long index, Command.Check check) {
         listeners.forEach(listener -> listener.checked(index, check));
     }

@@ -121,6 +121,16 @@ public final class Store implements AutoCloseable {
         return use(live -> live.applier().apply(entries, wanted));
     }
 
+    /**
+     * Stores the cluster's time of an entry that is applied already, unless the store has it. Apply thread. Releases up to 0.6.0 kept the time
+     * of a compaction only in memory.
+     *
+     * @return whether it was missing
+     */
+    public boolean restoreTime(long millis, long term) {
+        return use(live -> live.applier().restoreTime(millis, term));
+    }
+
     /** Has a listener learn of every change from now on. Any thread. */
     public void listen(ChangeListener listener) {
         listeners.add(listener);
@@ -323,6 +333,8 @@ public final class Store implements AutoCloseable {
     public void replaceWith(Path checkpointDirectory) {
         run(OpenStore::requireHealthy);
         prepare(checkpointDirectory);
+        long revision = revision();
+        boolean wasMigrating = migration() != null;
         live.database().files().stopReclaiming();
         inUse.writeLock().lock();
         try {
@@ -339,6 +351,10 @@ public final class Store implements AutoCloseable {
             inUse.writeLock().unlock();
         }
         folder.discard();
+        boolean hasMissedMigration = wasMigrating || migration() != null || view(StoreView::migratedAt) >= revision;
+        if (hasMissedMigration && compactedRevision() >= revision) {
+            live.published().rewritten();
+        }
         live.published().replaced();
     }
 

@@ -82,6 +82,18 @@ class LeaderClockTest {
     }
 
     @Test
+    void when_aCompactionIsTheLastEntry_then_itsTimeSurvivesARestart() {
+        apply(NOW, SECOND, new Command.RaiseLevel(Level.NEWEST));
+        apply(NOW, SECOND, put("a", "1"));
+        apply(NOW, 9 * SECOND, new Command.Compact(store.revision()));
+
+        close();
+        open();
+
+        assertEquals(9 * SECOND, store.time().millis());
+    }
+
+    @Test
     void when_itIsRightAgain_then_recordsHaveTheRightTime() {
         apply(NOW, SECOND, new Command.RaiseLevel(Level.THIRD_RELEASE));
         apply(NOW + DAY, SECOND, put("k", "early"));

@@ -14,6 +14,7 @@ import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.MigrationStep;
@@ -255,6 +256,25 @@ class MigrationTest {
         assertEquals(0, store.keys());
         assertEquals(List.of(), store.view(view -> view.leases(0, 9)));
         assertEquals(51, apply(TestLog.put("a", "y")).revision());
+    }
+
+    @Test
+    void when_itIsAbortedAfterACount_then_theNextCountHasOnlyNewKeys() {
+        List<CopiedRecord> records = IntStream.range(0, 2_500)
+                .mapToObj(i -> record("k" + i, 1, 1, 1, 0, ""))
+                .toList();
+        step(new Begin(50));
+        step(new Copy(new Position(50, FIRST), new Position(50, null), records));
+        assertEquals(2_500, Rows.count(store, KeyRange.ALL));
+        try (HeldView before = store.hold()) {
+            while (store.migration() != null) {
+                step(new Abort());
+            }
+            before.list(Rows.counting(KeyRange.ALL)); // must leave nothing in the cache
+        }
+        apply(TestLog.put("a", "y"));
+
+        assertEquals(1, Rows.count(store, KeyRange.ALL));
     }
 
     @Test

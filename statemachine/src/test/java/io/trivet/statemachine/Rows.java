@@ -1,6 +1,11 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.list.ListRequest;
+import io.trivet.statemachine.list.ListRequest.Detail;
+import io.trivet.statemachine.list.ListRequest.Folding;
+import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
@@ -98,6 +103,15 @@ public final class Rows {
 
     private static String place(Model.Version version) {
         return "%016x%08x".formatted(version.revision(), version.ordinal());
+    }
+
+    static ListRequest counting(KeyRange range) {
+        return new ListRequest(range, 0, false, Detail.COUNT, Folding.NONE, 1, 1);
+    }
+
+    /** Of a range that fits into one page. */
+    static long count(Store store, KeyRange range) {
+        return ((ListResult.Page) store.view(view -> view.list(counting(range)))).count();
     }
 
     public static String hex(byte[] bytes) {

@@ -7,7 +7,6 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.LongValues;
-import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.Arrays;
 import java.util.Map;
@@ -46,6 +45,9 @@ public final class RangeCounts {
     private long bytes;
     private long revision;
 
+    /** Views from before this log index neither use spans nor add any. */
+    private long firstIndex;
+
     /** @param end the first key behind it */
     private record Span(byte[] start, byte[] end, int keys) {
         KeyRange range() {
@@ -63,6 +65,12 @@ public final class RangeCounts {
     /** For a transaction: where its pages end must not depend on what a replica has counted before. */
     public static RangeCounts none() {
         return new RangeCounts();
+    }
+
+    /** Must be called before a log entry becomes visible that changes records without a change in the history. */
+    public synchronized void forgetBefore(long index) {
+        firstIndex = index;
+        clear();
     }
 
     /**
@@ -137,8 +145,7 @@ public final class RangeCounts {
 
     /** Returns whether the spans are of the view's revision now. */
     private boolean advanceTo(View view, StoreState state) {
-        if (state.revision() == state.compactedRevision() && Migration.isCopying(view)) {
-            clear();
+        if (state.appliedIndex() < firstIndex) {
             return false;
         }
         if (revision < state.revision()) {
