@@ -208,7 +208,7 @@ class StoreModelTest {
 
     /** A filter that is read a page at a time, beside all records of the range in the model. */
     private void requireSameSelection(Store store, Model model, KeyRange range, long revision) {
-        RangeFilter filter = TestLog.filter(random, model.revision);
+        RangeFilter filter = RandomCommands.filter(random, model.revision);
         FilteredRecords filtered = new FilteredRecords(filter);
         for (KeyRange rest = range; rest != null; ) {
             ListRequest next = filtered.request(rest, revision);

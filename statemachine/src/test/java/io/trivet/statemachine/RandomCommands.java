@@ -1,0 +1,294 @@
+package io.trivet.statemachine;
+
+import static io.trivet.statemachine.TestLog.KEYS;
+import static io.trivet.statemachine.TestLog.key;
+
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Command.KeepWaiting.LockTicket;
+import io.trivet.statemachine.command.Comparison;
+import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.LockRequest;
+import io.trivet.statemachine.command.Operation;
+import io.trivet.statemachine.command.Operation.Option;
+import io.trivet.statemachine.command.Permission;
+import io.trivet.statemachine.command.Permission.Access;
+import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.storage.LongValues;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** Random commands on a few keys, leases, locks and tokens. It guesses what the store has, unless it is told. */
+final class RandomCommands {
+    private final Random random;
+    private final List<Long> leases = new ArrayList<>(List.of(7L));
+
+    /** The index of the entry that made each, or changed it last. */
+    private final Map<String, Long> tokens = new HashMap<>();
+
+    private long index;
+    private long revisions;
+    private int level = Level.OLDEST;
+    private long storeClock;
+
+    RandomCommands(Random random) {
+        this.random = random;
+    }
+
+    void beginEntry(long entryIndex, long wallMillis) {
+        index = entryIndex;
+        storeClock = level < Level.THIRD_RELEASE ? Math.max(storeClock, wallMillis) : wallMillis;
+    }
+
+    /** Replaces its guesses by what a store has. */
+    void learn(Store store) {
+        revisions = store.revision();
+        level = store.level();
+        store.view(view -> view.leases(0, 3)).forEach(lease -> leases.add(lease.id()));
+    }
+
+    int level() {
+        return level;
+    }
+
+    boolean isRaised() {
+        return level > Level.OLDEST;
+    }
+
+    Command raiseTo(int raised) {
+        level = raised;
+        return new Command.RaiseLevel(raised);
+    }
+
+    TokenVersion version(String token) {
+        return new TokenVersion(token, tokens.getOrDefault(token, 1L));
+    }
+
+    /** A guess. */
+    long lockToken() {
+        return Math.max(1, revisions - random.nextInt(12));
+    }
+
+    Command ofTokens() {
+        String token = "t" + random.nextInt(3);
+        if (random.nextInt(4) == 0) {
+            return new Command.DeleteToken(token);
+        }
+        List<Permission> allow = List.of(new Permission(Access.READ, random.nextBoolean(), randomKey()));
+        tokens.put(token, index);
+        return random.nextInt(3) == 0
+                ? new Command.ChangeToken(token, allow)
+                : new Command.CreateToken(token, "", new byte[] {1}, allow, random.nextInt(2) * 9_000L, "9s");
+    }
+
+    /** Mostly a put. */
+    Command next() {
+        byte[] key = KEYS.get(random.nextInt(KEYS.size()));
+        int kind = random.nextInt(100);
+        if (kind < 3) {
+            return new Command.Compact(random.nextLong(revisions + 5));
+        }
+        if (kind == 3 && random.nextInt(5) == 0) {
+            return raiseTo(Math.max(Level.TRANSACTIONS, level + random.nextInt(Level.NEWEST - level + 1)));
+        }
+        revisions += random.nextInt(3) == 0 ? 0 : 1;
+        if (kind == 89 && isRaised()) {
+            return ofTokens();
+        } else if (kind >= 90 && isRaised()) {
+            return transaction();
+        } else if (kind >= 80 && isRaised()) {
+            return ofLeases();
+        } else if (kind >= 62 && isRaised()) {
+            return ofLocks();
+        }
+        if (kind < 25) {
+            return new Command.Delete(key, condition());
+        }
+        byte[] value = value();
+        String type = random.nextBoolean() ? "" : "text/plain; charset=\u00fctf";
+        return new Command.Put(key, value, type, condition(), lifetime());
+    }
+
+    /** Mostly short; some are long, or at the border between the two. */
+    byte[] value() {
+        int kind = random.nextInt(20);
+        byte[] value = new byte[kind == 0 ? 5_000 : kind < 4 ? LongValues.MIN_BYTES - 2 + kind : random.nextInt(60)];
+        random.nextBytes(value);
+        return value;
+    }
+
+    Lifetime lifetime() {
+        int kind = isRaised() ? random.nextInt(8) : 9;
+        return switch (kind) {
+            case 0, 1 -> new Lifetime.Ttl(1 + random.nextInt(9_000));
+            case 2 -> new Lifetime.OfLease(lease());
+            case 3 -> Lifetime.KEPT;
+            default -> Lifetime.FOREVER;
+        };
+    }
+
+    /** Of few locks, with few tickets. */
+    Command ofLocks() {
+        byte[] key = KEYS.get(random.nextInt(3));
+        byte[] ticket = {(byte) random.nextInt(5)};
+        int kind = random.nextInt(10);
+        if (kind < 6) {
+            long ttl = 1 + random.nextInt(9_000);
+            boolean leased = random.nextInt(4) == 0;
+            LockRequest request = new LockRequest(
+                    ticket,
+                    value(),
+                    "",
+                    leased ? new Lifetime.OfLease(lease()) : new Lifetime.Ttl(ttl),
+                    leased ? "" : ttl + " ms");
+            return new Command.Lock(key, request, random.nextInt(4) > 0);
+        } else if (kind < 8) {
+            return new Command.KeepWaiting(List.of(new LockTicket(key, ticket), new LockTicket(key, new byte[] {1})));
+        }
+        boolean same = random.nextBoolean();
+        return new Command.RenewLock(key, lockToken(), same ? 0 : 700, same ? "" : "0.7 s");
+    }
+
+    /** Mostly one of the latest, which may have ended. */
+    private long lease() {
+        return leases.get(leases.size() - 1 - random.nextInt(Math.min(4, leases.size())));
+    }
+
+    Command ofLeases() {
+        int kind = random.nextInt(8);
+        if (kind == 0) {
+            long last = leases.get(leases.size() - 1);
+            long next = Math.max(last + 1, storeClock << 10); // what the store chooses, mostly
+            long chosen = random.nextInt(3) == 0 ? next + random.nextInt(3) - 1 : 0;
+            leases.add(chosen == 0 ? next : chosen);
+            return new Command.GrantLease(chosen, 1 + random.nextInt(9_000), "some time");
+        } else if (kind < 3) {
+            return new Command.RenewLease(lease());
+        } else if (kind == 3) {
+            return new Command.EndLease(lease());
+        }
+        List<byte[]> some = new ArrayList<>(KEYS.subList(random.nextInt(KEYS.size()), KEYS.size()));
+        return new Command.Expire(some, new ArrayList<>(leases.subList(Math.max(0, leases.size() - 5), leases.size())));
+    }
+
+    Command transaction() {
+        List<Comparison> compare = new ArrayList<>();
+        for (int i = random.nextInt(3); i > 0; i--) {
+            compare.add(comparison());
+        }
+        Command.Transaction transaction = new Command.Transaction(compare, operations(), operations());
+        return random.nextInt(4) == 0 ? transaction.inProtobuf() : transaction;
+    }
+
+    private Comparison comparison() {
+        byte[] key = randomKey();
+        int kind = random.nextInt(8);
+        Comparison.Relation relation = Comparison.Relation.values()[random.nextInt(6)];
+        KeyRange range = random.nextInt(4) == 0
+                ? new KeyRange(key, random.nextInt(4) == 0 ? null : randomKey())
+                : KeyRange.ofKey(key);
+        if (kind == 0) {
+            return new Comparison.ValueIs(range, relation, new byte[random.nextInt(2)]);
+        } else if (kind == 1) {
+            return new Comparison.Exists(key, random.nextBoolean());
+        }
+        Comparison.Field field = Comparison.Field.values()[random.nextInt(4)];
+        return new Comparison.NumberIs(
+                range, field, relation, random.nextInt(4) == 0 ? 0 : random.nextLong(revisions + 1));
+    }
+
+    private List<Operation> operations() {
+        boolean ranges = random.nextBoolean();
+        List<Operation> operations = new ArrayList<>();
+        for (int i = random.nextInt(7); i > 0; i--) {
+            operations.add(
+                    random.nextInt(12) == 0
+                            ? new Operation.Nested((Command.Transaction) transaction())
+                            : operation(random.nextInt(ranges ? 14 : 8)));
+        }
+        return operations;
+    }
+
+    private Operation operation(int kind) {
+        byte[] key = randomKey();
+        if (kind < 3) {
+            return new Operation.Put(key, value(), "", lifetime(), options());
+        } else if (kind == 3) {
+            return new Operation.Append(key("q/"), key("job"), "text/plain", lifetime());
+        } else if (kind == 4) {
+            return new Operation.Add(key("counter"), random.nextInt(100) - 30, lifetime());
+        } else if (kind == 5) {
+            return random.nextInt(8) == 0 ? new Operation.Add(key, 1) : new Operation.Get(key);
+        } else if (kind < 8) {
+            return new Operation.Delete(random.nextInt(8) == 0 ? key("counter") : key, random.nextInt(4) == 0);
+        }
+        KeyRange range = random.nextInt(3) == 0
+                ? KeyRange.ofPrefix(key("q/"))
+                : new KeyRange(key, random.nextBoolean() ? null : randomKey());
+        if (kind < 10) {
+            return new Operation.DeleteRange(range, random.nextInt(3), random.nextInt(4) == 0);
+        } else if (kind < 12) {
+            boolean isPast = random.nextInt(4) == 0;
+            long revision = isPast ? Math.max(1, revisions - random.nextInt(20)) : 0;
+            return new Operation.Select(range, revision, filter(random, revisions));
+        }
+        return new Operation.ListRange(range, 1 + random.nextInt(5), random.nextBoolean(), random.nextBoolean());
+    }
+
+    private Set<Option> options() {
+        Set<Option> options = EnumSet.noneOf(Option.class);
+        for (Option option : Option.values()) {
+            if (random.nextInt(8) == 0) {
+                options.add(option);
+            }
+        }
+        return options;
+    }
+
+    static RangeFilter filter(Random random, long revisions) {
+        return new RangeFilter(
+                random.nextInt(5),
+                RangeFilter.Order.values()[random.nextInt(3)],
+                RangeFilter.Target.values()[random.nextInt(5)],
+                random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
+                random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
+                random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
+                random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
+                random.nextInt(4) == 0,
+                random.nextInt(8) == 0);
+    }
+
+    byte[] randomKey() {
+        return KEYS.get(random.nextInt(KEYS.size()));
+    }
+
+    Condition condition() {
+        int kind = random.nextInt(20);
+        if (kind == 0) {
+            return new Condition.Exists();
+        } else if (kind == 1) {
+            return new Condition.Absent();
+        } else if (kind == 2) {
+            return new Condition.RevisionIn(recentRevisions());
+        } else if (kind == 3) {
+            return new Condition.RevisionNotIn(recentRevisions());
+        }
+        return Condition.ALWAYS;
+    }
+
+    private Set<Long> recentRevisions() {
+        Set<Long> recent = new java.util.HashSet<>();
+        for (int i = random.nextInt(15); i >= 0; i--) {
+            recent.add(Math.max(0, revisions - random.nextInt(20)));
+        }
+        return recent;
+    }
+}
