@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class LiveChanges implements ChangeListener {
 
     private final LongSupplier newest;
     private final StoreReads reads;
+    private final LongConsumer rewritten;
     private final Executor thread;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean dropped = new AtomicBoolean();
@@ -39,8 +41,12 @@ final class LiveChanges implements ChangeListener {
     /** The last revision that those who are live have heard of, if it was about their keys. */
     private volatile long position;
 
-    /** @param newest the store's revision */
-    LiveChanges(Scheduler scheduler, LongSupplier newest, StoreReads reads) {
+    /**
+     * @param newest the store's revision
+     * @param rewritten receives {@link #rewritten}, before any watch receives a later change
+     */
+    LiveChanges(Scheduler scheduler, LongSupplier newest, StoreReads reads, LongConsumer rewritten) {
+        this.rewritten = rewritten;
         this.thread = scheduler.pool("trivet-watches", 1);
         this.newest = newest;
         this.reads = reads;
@@ -81,6 +87,11 @@ final class LiveChanges implements ChangeListener {
                 skipTo(newest.getAsLong());
             });
         }
+    }
+
+    @Override
+    public void rewritten(long revision) {
+        thread.execute(() -> rewritten.accept(revision));
     }
 
     private void take(List<KeyChange> changes) {

@@ -1,5 +1,6 @@
 package io.trivet.server.service.watch;
 
+import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.statemachine.changes.ChangePosition;
@@ -300,6 +301,15 @@ public final class Watch implements AutoCloseable {
             read();
         } else {
             fail(WatchStart.compacted(position.revision(), compactedRevision));
+        }
+    }
+
+    /** Ends it as compacted if its client relies on the records of this revision, which a migration has changed in place. */
+    synchronized void rewritten(long revision) {
+        if (first <= revision + 1) {
+            fail(new FailureException(new Failure.Compacted(
+                    revision,
+                    "a migration from etcd has replaced the records of revision " + revision + "; list them again")));
         }
     }
 

@@ -73,7 +73,7 @@ public final class WatchService implements AutoCloseable {
         this.maxUntold = retained / 4;
         this.patience = patience;
         this.reads = new StoreReads(scheduler, keys);
-        this.live = new LiveChanges(scheduler, store::revision, reads);
+        this.live = new LiveChanges(scheduler, store::revision, reads, this::rewritten);
         this.timer = scheduler.timer("trivet-watch-timer");
         this.checkedAt = scheduler.nanoTime();
         this.awakeSince = checkedAt;
@@ -176,6 +176,10 @@ public final class WatchService implements AutoCloseable {
             quota.giveBack(watch.keys(), terms.watcher());
             live.remove(watch);
         }
+    }
+
+    private void rewritten(long revision) {
+        open.keySet().forEach(watch -> watch.rewritten(revision));
     }
 
     /** Without a leader this node does not know what it misses; another may have one. */

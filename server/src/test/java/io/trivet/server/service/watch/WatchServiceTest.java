@@ -20,16 +20,21 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.MigrationStep;
+import io.trivet.statemachine.command.MigrationStep.Copy;
+import io.trivet.statemachine.command.MigrationStep.Position;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,6 +45,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -216,6 +222,42 @@ class WatchServiceTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_aMigrationIsAborted_then_theWatchEndsAsCompacted(boolean isInSnapshot) throws Exception {
+        try (Store leader = Store.open(folder.resolve("leader"), "test", SMALL)) {
+            List<Store> both = List.of(leader, store);
+            CopiedRecord record = new CopiedRecord(bytes("a"), 9, 9, 1, 0, bytes("1"));
+            Copy copy = new Copy(new Position(9, new byte[0]), new Position(9, null), List.of(record));
+            apply(both, 1, new Command.RaiseLevel(Level.NEWEST));
+            apply(both, 2, new Command.Migrate(7, new MigrationStep.Begin(9)));
+            apply(both, 3, new Command.Migrate(7, copy));
+            CountDownLatch inStep = new CountDownLatch(1);
+            service.whenInStep(inStep::countDown);
+            inStep.await();
+            try (Watch watch = open(WATCHED.get(0), Long.MAX_VALUE)) {
+                assertEquals(new Watch.Begun(9), watch.poll(() -> {}));
+
+                for (int index = 4; leader.migration() != null; index++) {
+                    apply(
+                            isInSnapshot ? List.of(leader) : both,
+                            index,
+                            new Command.Migrate(0, new MigrationStep.Abort()));
+                }
+                if (isInSnapshot) {
+                    leader.checkpoint(folder.resolve("snapshot"));
+                    store.replaceWith(folder.resolve("snapshot"));
+                }
+
+                Eventually.holds(watch::hasFailed);
+                FailureException end = assertThrows(FailureException.class, () -> watch.poll(() -> {}));
+                assertEquals(
+                        9,
+                        assertInstanceOf(Failure.Compacted.class, end.failure()).compactedRevision());
+            }
+        }
+    }
+
     @Test
     void when_aClientIsFarBehind_then_littleWaitsForItInMemory() throws Exception {
         for (int i = 1; i <= 3_000; i++) {
@@ -286,7 +328,7 @@ class WatchServiceTest {
                     i,
                     request,
                     WatchStart.of(request, 1, 0, 1),
-                    new LiveChanges(SystemScheduler.INSTANCE, () -> 1, reads),
+                    new LiveChanges(SystemScheduler.INSTANCE, () -> 1, reads, rewritten -> {}),
                     reads,
                     gone -> {});
             assertNull(watch.poll(ready::release));
