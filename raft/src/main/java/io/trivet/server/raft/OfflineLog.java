@@ -47,8 +47,8 @@ public final class OfflineLog {
     }
 
     /**
-     * Brings a store that a crash has set back to where it was, before its node starts; see {@link AppliedFile}. Does nothing if the
-     * log does not have that entry.
+     * Brings a store that a crash has set back to where it was, before its node starts; see {@link AppliedFile}. Applies nothing if
+     * the log does not have that entry.
      *
      * @param raft the node's {@code raft} directory, which this call does not change
      * @param committed the last entry that the node has applied
@@ -56,12 +56,14 @@ public final class OfflineLog {
      */
     static void recover(Path raft, LogId committed, Store store) throws IOException {
         long before = store.appliedIndex();
-        if (committed.getIndex() <= before) {
+        boolean isBehind = committed.getIndex() > before;
+        if (!isBehind && !(LostTime.isPossible(store) && SegmentedLog.exists(raft.resolve("log")))) {
             return;
         }
         try (SegmentedLog records = SegmentedLog.forReading(raft.resolve("log"))) {
+            LostTime.restore(records, store);
             LogEntry entry = JRaftLogStorage.decode(records.read(committed.getIndex()));
-            if (entry != null && entry.getId().equals(committed)) {
+            if (isBehind && entry != null && entry.getId().equals(committed)) {
                 long covered = Math.max(loadSnapshot(raft.resolve("snapshot"), store), store.appliedIndex());
                 replay(records, covered, committed.getIndex(), store);
                 LOG.info("applied the entries after index {} again, up to revision {}", before, store.revision());
@@ -94,6 +96,7 @@ public final class OfflineLog {
             throw new IOException("the raft log begins at index " + first + ", but the store ends at " + covered
                     + "; what was between them is lost");
         }
+        LostTime.restore(log, store); // the store may be a snapshot now
         List<Entry> batch = new ArrayList<>();
         int bytes = 0;
         for (long index = Math.max(first, store.appliedIndex() + 1); index <= last; index++) {

@@ -14,9 +14,11 @@ import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,11 +39,15 @@ final class CheckRun {
     /** A voter that is down or far behind may tell its digest much later. */
     private static final Duration LATE_POLL = Duration.ofSeconds(5);
 
+    /** It loses the time of a compaction in a restart. Two of its nodes that restart together then agree with each other, and are wrong. */
+    private static final String UNRELIABLE_RELEASE = "0.6.";
+
     private final ReplicaCheck.Replica replica;
     private final long index;
     private final boolean scrubs;
     private final ContentDigest content;
     private final Map<String, Check> told = new HashMap<>();
+    private final Set<String> unreliable = new HashSet<>();
 
     private @Nullable ScrubPass pass;
     private String digest = "";
@@ -137,6 +143,9 @@ final class CheckRun {
             Check theirs = voter.status().check();
             if (theirs.index() == index && !theirs.digest().isEmpty()) {
                 told.put(voter.member().id(), theirs);
+                if (voter.status().version().startsWith(UNRELIABLE_RELEASE)) {
+                    unreliable.add(voter.member().id());
+                }
             }
         }
         told.keySet()
@@ -145,7 +154,7 @@ final class CheckRun {
                 .filter(voter -> !told.containsKey(voter.member().id())
                         && voter.status().check().index() <= index)
                 .toList();
-        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), told);
+        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), told, unreliable);
         if (!comparison.outvotedBy().isEmpty()) {
             conclude(Verdict.DIFFERENT, state.isCopy());
             replica.outvoted(Damage.of(

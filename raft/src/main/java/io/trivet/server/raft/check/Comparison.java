@@ -5,6 +5,7 @@ import io.trivet.server.raft.peer.Integrity.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The digests of the voters at one log entry, and what they prove of one replica. Immutable.
@@ -13,8 +14,9 @@ import java.util.Objects;
  * @param voters how many there are
  * @param told by the ids of the voters that have told theirs, this node too if it votes
  * @param self the id of this node
+ * @param unreliable the ids of voters whose release can lose a part of its state in a restart
  */
-record Comparison(String self, String own, int voters, Map<String, Check> told) {
+record Comparison(String self, String own, int voters, Map<String, Check> told, Set<String> unreliable) {
     Verdict verdict() {
         if (told.keySet().stream().allMatch(self::equals)) {
             return Verdict.UNKNOWN;
@@ -29,7 +31,7 @@ record Comparison(String self, String own, int voters, Map<String, Check> told) 
 
     /**
      * The voters that prove this replica wrong; empty without proof. They are a quorum with another digest, and two of them have applied
-     * the log themselves since all were last equal.
+     * the log themselves since all were last equal, with a reliable release.
      */
     List<String> outvotedBy() {
         return told.values().stream()
@@ -37,13 +39,13 @@ record Comparison(String self, String own, int voters, Map<String, Check> told) 
                 .filter(digest -> !digest.equals(own))
                 .map(this::having)
                 .filter(equal -> equal.size() > voters / 2)
-                .filter(equal -> equal.stream()
-                                .filter(id ->
-                                        !Objects.requireNonNull(told.get(id)).isCopy())
-                                .count()
-                        >= 2)
+                .filter(equal -> equal.stream().filter(this::isWitness).count() >= 2)
                 .findAny()
                 .orElse(List.of());
+    }
+
+    private boolean isWitness(String id) {
+        return !Objects.requireNonNull(told.get(id)).isCopy() && !unreliable.contains(id);
     }
 
     /** The voters with another digest. */

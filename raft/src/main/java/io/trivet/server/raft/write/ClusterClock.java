@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.Write;
@@ -78,12 +79,13 @@ public final class ClusterClock {
 
     /**
      * The entry for writes that this node appends as the leader. It has the cluster's time if a write needs it, or has an
-     * idempotency key, which is kept for a day of that time.
+     * idempotency key, which is kept for a day of that time. A compaction never has it: members of 0.6.0 would not store it.
      */
     public Proposal stamp(List<Write> writes, long wallMillis) {
         boolean needsTime = false;
         for (Write write : writes) {
-            needsTime |= write.level() >= Level.EXPIRY || write.idempotencyKey() != null;
+            needsTime |= !(write.command() instanceof Command.Compact)
+                    && (write.level() >= Level.EXPIRY || write.idempotencyKey() != null);
         }
         return new Proposal(Math.max(0, wallMillis), needsTime ? millis() : 0, writes);
     }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.List;
@@ -51,6 +53,12 @@ class ClusterClockTest {
         assertEquals(new Proposal(9, 0, List.of(plain)), clock.stamp(List.of(plain), 9));
         assertEquals(new Proposal(9, 5_000, List.of(once, plain)), clock.stamp(List.of(once, plain), 9));
         assertEquals(new Proposal(0, 5_000, List.of(locked)), clock.stamp(List.of(locked), -1));
+    }
+
+    @Test
+    void when_aCompactionHasAToken_then_itsEntryHasNoTime() {
+        Write compact = new Write(new Command.Compact(3), TokenVersion.ROOT, null, null);
+        assertEquals(new Proposal(9, 0, List.of(compact)), clock.stamp(List.of(compact), 9));
     }
 
     @Test
