@@ -50,6 +50,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.SocketException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -306,9 +307,12 @@ public final class Node implements AutoCloseable {
             throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
         } catch (DataFolderException e) {
             throw new StartupException(ExitCode.of(e), String.valueOf(e.getMessage()), e);
+        } catch (AccessDeniedException e) {
+            throw new StartupException(
+                    ExitCode.DATA_FOLDER, "permission denied for " + e.getFile() + "; give it to the node's user", e);
         } catch (IOException | UncheckedIOException | StoreException e) {
             throw new StartupException(
-                    FatalExit.code(e), "the data in " + folder.root() + " cannot be repaired: " + e.getMessage(), e);
+                    FatalExit.code(e), "the data in " + folder.root() + " cannot be read or repaired: " + e.getMessage(), e);
         }
     }
 

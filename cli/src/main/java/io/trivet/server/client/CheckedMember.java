@@ -80,8 +80,10 @@ public final class CheckedMember {
     private Result judge(Integrity.Check check) {
         if (check.verdict().equals("different")) {
             return new Result(false, "differs from another replica, and nothing proves which is right" + digest(check));
-        } else if (!check.scrubs() || check.digest().isEmpty()) {
+        } else if (!check.scrubs()) {
             return notChecked("it has restarted or loaded a snapshot meanwhile; check again");
+        } else if (check.digest().isEmpty()) {
+            return notChecked("it could not read all its files; its log says why");
         } else if (check.verdict().equals("equal")) {
             return new Result(true, "sound" + digest(check));
         }

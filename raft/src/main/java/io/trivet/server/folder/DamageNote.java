@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.folder.Damage.Kind;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,11 +43,16 @@ public final class DamageNote {
         lastIndex = log;
     }
 
+    /** For a metric: it does not wait for a shortage to pass, and says no then. */
     public boolean exists() {
-        return Files.exists(file) || !named().isEmpty();
+        return Files.exists(file) || Stream.of(Kind.values()).map(this::name).anyMatch(Files::exists);
     }
 
-    /** The first damage of each kind, in the order in which it was found. A note that is damaged itself counts as the worst. */
+    /**
+     * The first damage of each kind, in the order in which it was found. A note that is damaged itself counts as the worst.
+     *
+     * @throws UncheckedIOException when it cannot be read for another reason
+     */
     public synchronized List<Damage> read() {
         List<Damage> noted = new ArrayList<>();
         try {
@@ -65,12 +73,37 @@ public final class DamageNote {
     }
 
     private ArrayNode readFile() throws IOException {
-        if (!Disk.exists(file)) {
+        byte[] bytes = readBytes();
+        if (bytes == null) {
             return JSON.createArrayNode();
-        } else if (JSON.readTree(Files.readAllBytes(file)) instanceof ArrayNode noted && !noted.isEmpty()) {
+        } else if (JSON.readTree(bytes) instanceof ArrayNode noted && !noted.isEmpty()) {
             return noted;
         }
         throw new IOException("it names no damage");
+    }
+
+    /** Only a failure that proves corruption is a checked one. */
+    private byte @Nullable [] readBytes() throws IOException {
+        try {
+            return SmallFile.read(file);
+        } catch (IOException e) {
+            if (Disk.isUnreadable(e)) {
+                throw e;
+            }
+            throw unread(file, e);
+        }
+    }
+
+    private static boolean exists(Path path) {
+        try {
+            return Shortage.outlast(() -> Disk.exists(path));
+        } catch (IOException e) {
+            throw unread(path, e);
+        }
+    }
+
+    private static UncheckedIOException unread(Path path, IOException e) {
+        return new UncheckedIOException("cannot read " + path + ": " + Disk.reason(e), e);
     }
 
     /** An empty file needs no space, so its name is the note on a full disk. */
@@ -80,7 +113,7 @@ public final class DamageNote {
 
     private List<Damage> named() {
         return Stream.of(Kind.values())
-                .filter(kind -> Files.exists(name(kind)))
+                .filter(kind -> exists(name(kind)))
                 .map(kind -> at(name(kind), kind, "it found damage (" + kind.apiName() + ") while its disk was full"))
                 .toList();
     }
@@ -88,7 +121,7 @@ public final class DamageNote {
     /** The last index that the log had when its damage was found; 0 if none is noted, and the highest if that is not known. */
     public synchronized long lastIndex() {
         try {
-            return Files.exists(name(Kind.LOG))
+            return exists(name(Kind.LOG))
                     ? Long.MAX_VALUE
                     : readFile().findValues(LAST_INDEX).stream()
                             .mapToLong(JsonNode::asLong)
@@ -109,12 +142,12 @@ public final class DamageNote {
     }
 
     private synchronized boolean add(Damage damage, long last) {
-        if (read().stream().anyMatch(earlier -> earlier.kind() == damage.kind())) {
-            return true;
-        }
         try {
             Disk.makeFolders(Disk.parent(file));
             try {
+                if (read().stream().anyMatch(earlier -> earlier.kind() == damage.kind())) {
+                    return true;
+                }
                 ArrayNode json = readFile();
                 ObjectNode added = json.addObject();
                 damage.write(added);
@@ -122,7 +155,7 @@ public final class DamageNote {
                     added.put(LAST_INDEX, last);
                 }
                 Disk.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
-            } catch (IOException e) {
+            } catch (IOException | UncheckedIOException e) {
                 Disk.createFile(name(damage.kind()), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                         .close();
                 Disk.sync(Disk.parent(file));

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -26,11 +25,11 @@ public final class RepairHistory {
 
     private RepairHistory() {}
 
-    /** Empty when the file is missing or damaged. */
+    /** Empty when the file is missing, unreadable or damaged. */
     public static List<Repair> read(Path raft) throws IOException {
         List<Repair> repairs = new ArrayList<>();
         Path file = raft.resolve(FILE);
-        byte[] bytes = Disk.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        byte[] bytes = SmallFile.readOrEmpty(file);
         try {
             for (JsonNode json : JSON.readTree(bytes)) {
                 repairs.add(new Repair(

@@ -21,7 +21,7 @@ import io.trivet.server.raft.repair.Rebuild;
 import io.trivet.server.raft.repair.SecondCopies;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
-import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,13 +128,9 @@ public final class SelfRepair {
         }
     }
 
-    private Inspection inspect() {
-        try {
-            return Inspection.of(folder);
-        } catch (IOException | StoreException e) {
-            LOG.debug("the start says what is wrong", e);
-            return new Inspection(List.of(), Position.UNKNOWN);
-        }
+    /** No node starts without it: nothing else sees that the log has lost entries. */
+    private Inspection inspect() throws IOException {
+        return Shortage.outlast(() -> Inspection.of(folder));
     }
 
     private void requireOnlyFiles(List<Damage> damages) throws NotRepairedException {

@@ -2,10 +2,12 @@ package io.trivet.server.folder;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.ConfigLoader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +101,26 @@ class RepairFolderTest {
         assertEquals(
                 List.of(Damage.Kind.FORGOTTEN, Damage.Kind.OUTVOTED),
                 folder.damage().read().stream().map(Damage::kind).toList());
+    }
+
+    @Test
+    void when_theNoteCannotBeReadForAnotherReason_then_thatProvesNoDamage() throws IOException {
+        write("raft/damaged/a-directory", "");
+
+        assertThrows(UncheckedIOException.class, folder.damage()::read);
+    }
+
+    /** The first page of a process's memory gives EIO. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void when_theHistoryHasABadSector_then_theNextRepairBeginsANewOne() throws IOException {
+        Files.createSymbolicLink(
+                Files.createDirectories(folder.raft()).resolve("repairs.json"), Path.of("/proc/self/mem"));
+        assertEquals(List.of(), RepairHistory.read(folder.raft()));
+
+        Repair done = repair();
+
+        assertEquals(List.of(done), RepairHistory.read(folder.raft()));
     }
 
     @Test

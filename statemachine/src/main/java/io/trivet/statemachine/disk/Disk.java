@@ -134,13 +134,11 @@ public final class Disk {
 
     /** Whether the disk has failed or is full, which may pass. Otherwise a path or a permission is wrong. */
     public static boolean hasFailed(IOException e) {
-        // Java has no type for ENOTDIR and EPERM in most calls.
         return !(e instanceof AccessDeniedException
                 || e instanceof NoSuchFileException
                 || e instanceof FileAlreadyExistsException
                 || e instanceof NotDirectoryException
-                || reason(e).endsWith("Not a directory")
-                || reason(e).endsWith("Operation not permitted"));
+                || OsError.REFUSED.caused(e));
     }
 
     public static Path parent(Path path) {
@@ -152,6 +150,8 @@ public final class Disk {
     public static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
@@ -185,11 +185,11 @@ public final class Disk {
 
     /** Whether a call has failed for lack of space, or of quota. */
     public static boolean isFull(IOException e) {
-        return reason(e).contains("No space left on device") || reason(e).contains("Disk quota exceeded");
+        return OsError.FULL.caused(e);
     }
 
-    /** Whether the disk says that it cannot read something (EIO), as for a bad sector. */
+    /** Whether the disk or its file system says that something is corrupt, as for a bad sector. No other error proves that. */
     public static boolean isUnreadable(Exception e) {
-        return String.valueOf(e.getMessage()).contains("Input/output error");
+        return OsError.CORRUPT.caused(e);
     }
 }

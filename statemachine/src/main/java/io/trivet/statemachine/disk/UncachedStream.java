@@ -13,17 +13,19 @@ import java.nio.file.StandardOpenOption;
  * where the file system does not allow that. A thread has one such stream open at a time. An interrupt closes it.
  */
 public final class UncachedStream extends InputStream {
-    /** A multiple of the block size of all common file systems. */
-    private static final int ALIGNMENT = 64 << 10;
+    /**
+     * The length of each read, and the alignment of its position and its buffer. Java requires multiples of the block size that the file
+     * system reports: 128 KiB on ZFS, and up to 1 MiB on NFS. With larger blocks the first read fails, and never a later one.
+     */
+    private static final int BLOCK_BYTES = 1 << 20;
 
-    private static final int BUFFER_BYTES = 256 << 10;
     private static final OpenOption DIRECT = direct();
 
     /** Only a garbage collection would free one for each file, and an idle node has hardly any. */
     private static final ThreadLocal<ByteBuffer> BUFFER =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_BYTES + ALIGNMENT)
-                    .alignedSlice(ALIGNMENT)
-                    .slice(0, BUFFER_BYTES));
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(2 * BLOCK_BYTES)
+                    .alignedSlice(BLOCK_BYTES)
+                    .slice(0, BLOCK_BYTES));
 
     private final FileChannel file;
     private final ByteBuffer buffer = BUFFER.get().limit(0);
@@ -47,9 +49,9 @@ public final class UncachedStream extends InputStream {
     public static UncachedStream open(Path file) throws IOException {
         try {
             return begin(FileChannel.open(file, StandardOpenOption.READ, DIRECT));
-        } catch (IOException | UnsupportedOperationException e) { // a real failure comes again
-            if (e instanceof IOException failure && Disk.isUnreadable(failure)) {
-                throw failure;
+        } catch (IOException | UnsupportedOperationException e) { // another failure comes again
+            if (Disk.isUnreadable(e) || OsError.SHORTAGE.caused(e)) {
+                throw e;
             }
             return begin(FileChannel.open(file));
         }
@@ -77,7 +79,7 @@ public final class UncachedStream extends InputStream {
     /** A read may end anywhere, and the next one must begin at a block. */
     private boolean hasMore() throws IOException {
         if (!buffer.hasRemaining()) {
-            int offset = (int) (position % ALIGNMENT);
+            int offset = (int) (position % BLOCK_BYTES);
             file.read(buffer.clear(), position - offset);
             buffer.flip().position(Math.min(offset, buffer.limit()));
             position += buffer.remaining();

@@ -6,6 +6,7 @@ import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.OsError;
 import io.trivet.statemachine.storage.RecentPuts.Put;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -152,10 +153,9 @@ public final class Database implements RowSource, AutoCloseable {
     /** Whether a file or a family is missing or unreadable. A full disk, a lock or a permission is no damage. */
     private static boolean isIncomplete(RocksDBException e) {
         Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
-        return code == Status.Code.InvalidArgument
-                || code == Status.Code.NotFound
-                || String.valueOf(e.getMessage()).contains("No such file or directory")
-                || Disk.isUnreadable(e);
+        boolean isMissing =
+                code == Status.Code.InvalidArgument || code == Status.Code.NotFound || OsError.MISSING.caused(e);
+        return (isMissing || Disk.isUnreadable(e)) && !OsError.SHORTAGE.caused(e);
     }
 
     private static void refuseUnknownFamilies(Path folder) throws RocksDBException {
@@ -439,7 +439,8 @@ public final class Database implements RowSource, AutoCloseable {
 
     static StoreException failed(String what, RocksDBException cause) {
         String message = "cannot " + what + ": " + cause.getMessage();
-        return cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption
+        boolean isCorrupt = cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption;
+        return isCorrupt && !OsError.SHORTAGE.caused(cause) // RocksDB calls some failed reads corruption
                 ? new DamagedException(message, cause)
                 : new StoreException(message, cause);
     }

@@ -3,6 +3,7 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.OsError;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -64,7 +65,9 @@ public final class ImmutableFiles {
             reader.open(file.toString());
             reader.verifyChecksum();
         } catch (RocksDBException e) {
-            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
+            if (OsError.SHORTAGE.caused(e)) {
+                throw unread(file, e);
+            } else if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
                 throw new DamagedException(
                         "the table file " + file.getFileName() + " is damaged: " + e.getMessage(), e);
             } else if (!isUncached || Disk.isUnreadable(e)) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -86,11 +87,13 @@ final class Program implements AutoCloseable {
 
     /** {@code bin/trivet} may have chosen another locale for Java, and tells what the user had. */
     private static void restore(Map<String, String> environment) {
-        String locale = System.getProperty("trivet.lc_all");
-        if (locale != null && locale.isEmpty()) {
-            environment.remove("LC_ALL");
-        } else if (locale != null) {
-            environment.put("LC_ALL", locale);
+        for (String variable : List.of("LC_ALL", "LANGUAGE")) {
+            String value = System.getProperty("trivet." + variable.toLowerCase(Locale.ROOT));
+            if (value != null && value.isEmpty()) {
+                environment.remove(variable);
+            } else if (value != null) {
+                environment.put(variable, value);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.OsError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -76,7 +77,7 @@ public abstract class RecordCommand implements Callable<Integer> {
         } catch (TrivetException e) {
             return fail(ExitCode.CLUSTER, ClientFailure.sentence(e));
         } catch (IOException e) { // a program that reads from the pipe may have seen enough, such as head
-            boolean isPipe = String.valueOf(e.getMessage()).contains("Broken pipe");
+            boolean isPipe = OsError.BROKEN_PIPE.caused(e);
             return isPipe ? number(code) : fail(ExitCode.STORAGE, String.valueOf(e.getMessage()));
         } catch (Exception | Error e) {
             return fail(ExitCode.UNFORESEEN, e.toString());

@@ -87,7 +87,7 @@ final class CheckRun {
                 replica.health().damaged(damage); // before the status says that the check has ended
             }
             state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
-            LOG.debug("the check at index {} has ended", index, e);
+            LOG.info("the check at index {} has ended without a result: {}", index, e.getMessage());
             return null;
         }
     }
@@ -110,6 +110,8 @@ final class CheckRun {
     private Duration scrubSome() throws IOException {
         if (pass != null && replica.scrubber().step(pass)) {
             showProgress();
+        } else if (pass != null && pass.hasGaps()) {
+            throw new IOException("a file was not scrubbed"); // without a digest, nobody takes this node for sound
         } else {
             state = new Check(
                     index,

@@ -43,6 +43,7 @@ final class ScrubPass {
     private final DataFolder folder;
     private final List<Step> steps = new ArrayList<>();
     private Loading progress;
+    private int unread;
 
     ScrubPass(DataFolder folder, Store store, SegmentedLog log) {
         this.folder = folder;
@@ -74,14 +75,16 @@ final class ScrubPass {
     /** The snapshot shares most of its files with the store. */
     private void addSnapshot() {
         try {
-            long index = Snapshots.newestIn(snapshots());
-            steps.add(new Step(Kind.SNAPSHOT, 0, () -> whileNewest(index, () -> StoredSnapshot.newestIn(snapshots()))));
-            StoredSnapshot snapshot = StoredSnapshot.newestIn(snapshots());
-            if (snapshot != null) {
-                addFiles(snapshot);
-            }
+            whileNewest(Snapshots.newestIn(snapshots()), () -> {
+                StoredSnapshot snapshot = StoredSnapshot.newestIn(snapshots());
+                if (snapshot != null) {
+                    addFiles(snapshot);
+                }
+            });
         } catch (IOException | StoreException e) {
-            LOG.debug("the step for the snapshot's description finds that again, unless there is a newer snapshot", e);
+            steps.add(new Step(Kind.SNAPSHOT, 0, () -> {
+                throw e; // the pass lacks the snapshot's files
+            }));
         }
     }
 
@@ -121,11 +124,16 @@ final class ScrubPass {
         return steps.isEmpty();
     }
 
+    /** Whether a file could not be read, for a reason that proves no damage. Such a pass does not show that the node is sound. */
+    boolean hasGaps() {
+        return unread > 0;
+    }
+
     Loading progress() {
         return progress;
     }
 
-    /** Reads the next file. Returns its damage; null when it is sound, or cannot be read for another reason, which is logged. */
+    /** Reads the next file. Returns its damage; null when it is sound, or leaves a {@linkplain #hasGaps gap}, of which the first is logged. */
     @Nullable Damage step() {
         Step step = steps.remove(steps.size() - 1);
         progress = progress.plus(step.bytes());
@@ -134,7 +142,7 @@ final class ScrubPass {
         } catch (IOException | StoreException e) {
             if (e instanceof DamagedException || e instanceof DamagedLogException || Disk.isUnreadable(e)) {
                 return Damage.of(step.kind(), e.getMessage());
-            } else if (!Thread.currentThread().isInterrupted()) { // otherwise the node stops
+            } else if (unread++ == 0 && !Thread.currentThread().isInterrupted()) { // otherwise the node stops
                 LOG.warn("a file of the {} was not scrubbed: {}", step.kind().apiName(), e.getMessage());
             }
         }

@@ -7,8 +7,8 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -66,7 +66,7 @@ public final class Scrubber {
                     : Duration.ZERO;
         }
         pass = current.isDone() ? null : current;
-        return before.totalBytes() == 0 ? SHORTEST_PASS : pause;
+        return before.totalBytes() == 0 || (current.isDone() && current.hasGaps()) ? SHORTEST_PASS : pause;
     }
 
     /** The share of a pass's time that some of its bytes have. */
@@ -88,7 +88,7 @@ public final class Scrubber {
         Damage found = of.step();
         if (found != null) {
             health.damaged(found);
-        } else if (of.isDone()) {
+        } else if (of.isDone() && !of.hasGaps()) {
             finishedMillis = System.currentTimeMillis();
             forgetNoted();
         }
@@ -102,13 +102,13 @@ public final class Scrubber {
                 noted = List.of();
                 LOG.info("all files are sound, although one was damaged before this start");
             }
-        } catch (IOException e) {
-            LOG.warn("cannot delete the note of damage that is gone: {}", Disk.reason(e));
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("cannot delete the note of damage that is gone: {}", e.toString());
             noted = List.of();
         }
     }
 
-    /** When a pass last ended without damage, by the wall clock; 0 before the first. Any thread. */
+    /** When a pass last read all files and found no damage, by the wall clock; 0 before the first. Any thread. */
     public long finishedMillis() {
         return finishedMillis;
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.SmallFile;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.StoreException;
@@ -8,7 +9,6 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -35,7 +35,7 @@ record MarksFile(String formation, List<Address> members, Map<String, Mark> mark
     static MarksFile read(Path raft, String formation) {
         MarksFile none = new MarksFile(formation, List.of(), Map.of());
         try {
-            ByteReader file = new ByteReader(ByteBuffer.wrap(Files.readAllBytes(in(raft))), "the marks");
+            ByteReader file = new ByteReader(ByteBuffer.wrap(SmallFile.readOrEmpty(in(raft))), "the marks");
             byte[] content = file.bytes();
             if (file.counter() != checksum(content)) {
                 return none;

@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.folder.SmallFile;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * anything else. So it has not forgotten a member, a revoked token or a revision.
  *
  * <p>The file is written before each batch of entries, which outlasts kill -9, and synced a second later. Any entry that was ever
- * written is committed, so a file that is old, torn or missing does no harm. Releases up to 0.5.0 ignore it. Written by the apply
+ * written is committed, so a file that is old, torn, unreadable or missing does no harm. Releases up to 0.5.0 ignore it. Written by the apply
  * thread.
  */
 public final class AppliedFile implements AutoCloseable {
@@ -48,9 +49,17 @@ public final class AppliedFile implements AutoCloseable {
         this.syncer = scheduler.timer("trivet-applied");
     }
 
-    /** The entry in the file; index 0 when there is none. */
+    /** The entry in the file; index 0 when there is none. Such a file is deleted, as a write into a bad sector would fail too. */
     public LogId read() throws IOException {
-        return readFile(path);
+        LogId entry = readFile(path);
+        try {
+            if (entry.getIndex() == 0) {
+                Files.deleteIfExists(path);
+            }
+        } catch (IOException e) {
+            failed(e);
+        }
+        return entry;
     }
 
     /** The same for a node that does not run. */
@@ -76,7 +85,7 @@ public final class AppliedFile implements AutoCloseable {
     }
 
     private static LogId readFile(Path path) throws IOException {
-        ByteBuffer found = ByteBuffer.wrap(Disk.exists(path) ? Files.readAllBytes(path) : new byte[0]);
+        ByteBuffer found = ByteBuffer.wrap(SmallFile.readOrEmpty(path));
         return found.limit() == BYTES && found.getInt(SUMMED_BYTES) == checksum(found)
                 ? new LogId(found.getLong(), found.getLong())
                 : new LogId(0, 0);

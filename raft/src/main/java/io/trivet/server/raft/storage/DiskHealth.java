@@ -2,9 +2,14 @@ package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.Damage;
+import io.trivet.server.log.RecordSource;
 import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.disk.Shortage;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -14,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether this node's disk hangs, is slow, or has damaged a file. Thread-safe; only {@link #damaged} waits for the disk. */
+/** Whether this node's disk hangs, is slow, or has damaged a file. Thread-safe; only {@link #damaged} and {@link #reread} wait for the disk. */
 public final class DiskHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
@@ -25,9 +30,11 @@ public final class DiskHealth {
     /** So many of the last syncs count. One or two slow ones are no slow disk. */
     private static final int SYNCS = 5;
 
+    private final Scheduler scheduler;
     private final Stopwatch log;
     private final Stopwatch vote;
     private final Stopwatch apply;
+    private final Set<Stopwatch> rereads = ConcurrentHashMap.newKeySet();
     private final AtomicLongArray syncNanos = new AtomicLongArray(SYNCS);
     private final AtomicLong syncs = new AtomicLong();
     private final AtomicReference<@Nullable Damage> damage = new AtomicReference<>();
@@ -35,6 +42,7 @@ public final class DiskHealth {
     private volatile Consumer<Damage> listener = found -> {};
 
     public DiskHealth(Scheduler scheduler) {
+        this.scheduler = scheduler;
         log = new Stopwatch(scheduler);
         vote = new Stopwatch(scheduler);
         apply = new Stopwatch(scheduler);
@@ -53,6 +61,22 @@ public final class DiskHealth {
     /** Runs while the apply thread reads or writes the store. */
     public Stopwatch apply() {
         return apply;
+    }
+
+    /** Repeats a read of the log until a shortage has passed. That counts as a call that hangs. */
+    byte @Nullable [] reread(RecordSource records, long index) throws IOException {
+        Stopwatch waiting = new Stopwatch(scheduler);
+        waiting.start();
+        rereads.add(waiting);
+        try {
+            return Shortage.<byte @Nullable []>outlast(() -> records.read(index));
+        } finally {
+            rereads.remove(waiting);
+        }
+    }
+
+    boolean isRereading() {
+        return !rereads.isEmpty();
     }
 
     /** The log has written and synced entries in this time. */
@@ -102,8 +126,12 @@ public final class DiskHealth {
     public String hang() {
         long disk = Math.max(log.nanos(), vote.nanos());
         long store = apply.nanos();
+        long read = rereads.stream().mapToLong(Stopwatch::nanos).max().orElse(0);
         if (disk > HANG_NANOS) {
             return "its disk hangs, and has not finished a sync for " + TimeUnit.NANOSECONDS.toSeconds(disk) + " s";
+        } else if (read > HANG_NANOS) {
+            return "its machine is short of memory, and it has not been able to read its raft log for "
+                    + TimeUnit.NANOSECONDS.toSeconds(read) + " s";
         }
         return store > HANG_NANOS
                 ? "its disk hangs or is overloaded, and its store has applied nothing for "

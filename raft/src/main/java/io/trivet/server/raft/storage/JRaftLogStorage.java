@@ -16,6 +16,7 @@ import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.OsError;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -154,7 +155,7 @@ public final class JRaftLogStorage implements LogStorage {
     @Override
     public int appendEntries(List<LogEntry> entries) {
         long begun = scheduler.nanoTime();
-        if (firstKept > 0 && begun - cutAskedAt > CUT_DELAY_NANOS && !cutPrefix()) {
+        if (firstKept > 0 && begun - cutAskedAt > CUT_DELAY_NANOS && !cutUnlessRead()) {
             return 0;
         }
         List<LogRecord> records = new ArrayList<>(entries.size());
@@ -253,10 +254,13 @@ public final class JRaftLogStorage implements LogStorage {
     /** The entry at an index; null if there is none, or it cannot be read. */
     public @Nullable LogEntry soundEntry(long index) {
         LogEntry entry = getEntry(index);
-        return entry instanceof Damaged ? null : entry;
+        return entry instanceof Unreadable ? null : entry;
     }
 
-    /** For JRaft alone, as it may return {@link Damaged}. */
+    /**
+     * For JRaft alone. Null only when the log does not have the entry; {@link Unreadable} after any failure. Waits for a shortage of memory
+     * to pass, as for a slow disk: JRaft has no way to try again.
+     */
     @Override
     public @Nullable LogEntry getEntry(long index) {
         LogEntry last = newest;
@@ -264,14 +268,29 @@ public final class JRaftLogStorage implements LogStorage {
             return last;
         }
         try {
-            return decode(log().read(index));
+            byte[] record = read(index);
+            LogEntry entry = decode(record);
+            if (record != null && entry == null) {
+                throw new IOException("its record is no entry");
+            }
+            return entry;
         } catch (IOException e) {
             LOG.error("cannot read index {} of the raft log: {}", index, Disk.reason(e));
             if (e instanceof DamagedLogException || Disk.isUnreadable(e)) {
                 health.damaged(Damage.of(Damage.Kind.LOG, "the raft log cannot be read: " + Disk.reason(e)));
-                return new Damaged(index);
             }
-            return null;
+            return new Unreadable(index);
+        }
+    }
+
+    private byte @Nullable [] read(long index) throws IOException {
+        try {
+            return log().read(index);
+        } catch (IOException e) {
+            if (!OsError.SHORTAGE.caused(e)) {
+                throw e;
+            }
+            return health.reread(log(), index);
         }
     }
 
@@ -285,10 +304,18 @@ public final class JRaftLogStorage implements LogStorage {
         return DECODER.decode(record);
     }
 
+    /**
+     * 0 only when the log does not have the entry. JRaft itself takes terms from {@link #getEntry}.
+     *
+     * @throws StoreException when it cannot be read
+     */
     @Override
     @SuppressWarnings("deprecation") // JRaft deprecates it, but its interface still has it
     public long getTerm(long index) {
-        LogEntry entry = soundEntry(index);
+        LogEntry entry = getEntry(index);
+        if (entry instanceof Unreadable) {
+            throw new StoreException("index " + index + " of the raft log cannot be read");
+        }
         return entry == null ? 0 : entry.getId().getTerm();
     }
 
@@ -299,10 +326,15 @@ public final class JRaftLogStorage implements LogStorage {
      */
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
-        boolean done = cutPrefix();
+        boolean done = cutUnlessRead();
         firstKept = firstIndexKept;
         cutAskedAt = scheduler.nanoTime();
         return done && (firstIndexKept <= log().lastIndex() + 1 || cutPrefix());
+    }
+
+    /** A read that waits for memory may take longer than the delay. */
+    private boolean cutUnlessRead() {
+        return health.isRereading() || cutPrefix();
     }
 
     private boolean cutPrefix() {
@@ -361,8 +393,8 @@ public final class JRaftLogStorage implements LogStorage {
      * Stands for an entry that cannot be read, and has JRaft end the node. JRaft would take null for term 0, and report no error: a
      * follower would see a conflict with its leader, and a leader would keep the lock of a replicator for ever.
      */
-    private static final class Damaged extends LogEntry {
-        Damaged(long index) {
+    private static final class Unreadable extends LogEntry {
+        Unreadable(long index) {
             super(EntryType.ENTRY_TYPE_UNKNOWN);
             getId().setIndex(index);
         }

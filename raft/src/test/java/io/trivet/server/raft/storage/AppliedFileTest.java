@@ -7,6 +7,8 @@ import io.trivet.server.concurrent.ManualScheduler;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class AppliedFileTest {
@@ -28,6 +30,22 @@ class AppliedFileTest {
             bytes[7] ^= 2;
             Files.write(path, bytes);
             assertEquals(new LogId(0, 0), file.read());
+        }
+    }
+
+    /** The first page of a process's memory gives EIO. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void when_theFileHasABadSector_then_itNamesNoEntry_andIsWrittenAnew() throws Exception {
+        Files.createSymbolicLink(
+                Files.createDirectory(raft.resolve("meta")).resolve("applied"), Path.of("/proc/self/mem"));
+        assertEquals(new LogId(0, 0), AppliedFile.read(raft));
+        try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
+            assertEquals(new LogId(0, 0), file.read());
+
+            file.write(4, 2);
+
+            assertEquals(new LogId(4, 2), file.read());
         }
     }
 

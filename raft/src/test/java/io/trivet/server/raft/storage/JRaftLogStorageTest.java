@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -14,7 +15,10 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.log.LogRecord;
+import io.trivet.server.log.RecordSource;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +35,7 @@ class JRaftLogStorageTest {
     private Path folder;
 
     private final ManualScheduler clock = new ManualScheduler();
+    private final DiskHealth health = new DiskHealth(clock);
     private ConfigurationManager configurations = new ConfigurationManager();
 
     @Test
@@ -122,6 +127,42 @@ class JRaftLogStorageTest {
         log.shutdown();
     }
 
+    @Test
+    void when_aReadFailsWithoutDamage_then_theEntryIsNotMissingEither() {
+        JRaftLogStorage log = open();
+        log.appendEntries(List.of(entry(1), entry(2)));
+        log.shutdown();
+        assertNotNull(log.getEntry(1));
+        assertTrue(log.getEntry(1).isCorrupted());
+        assertThrows(StoreException.class, () -> log.getTerm(1));
+    }
+
+    @Test
+    void when_aRecordIsNoEntry_then_itIsNotMissingEither() throws IOException {
+        JRaftLogStorage log = open();
+        log.log().append(List.of(new LogRecord(1, EntryType.ENTRY_TYPE_DATA_VALUE, new byte[] {1, 2, 3})));
+        assertNotNull(log.getEntry(1));
+        assertTrue(log.getEntry(1).isCorrupted());
+        log.shutdown();
+    }
+
+    @Test
+    void when_aReadWaitsForMemory_then_itsEntryIsNotCutOff() throws IOException {
+        JRaftLogStorage log = open();
+        log.appendEntries(List.of(entry(1), entry(2), entry(3)));
+        RecordSource slow = index -> {
+            assertTrue(log.truncatePrefix(2));
+            assertTrue(log.truncatePrefix(3));
+            clock.advance(Duration.ofSeconds(5));
+            log.appendEntries(List.of(entry(4)));
+            return log.log().read(index);
+        };
+        assertNotNull(health.reread(slow, 1));
+        log.appendEntries(List.of(entry(5)));
+        assertEquals(3, log.getFirstLogIndex());
+        log.shutdown();
+    }
+
     /** The leader's disk may hang at the first entry since the node has started. */
     @Test
     void when_theFirstEntryIsWritten_then_theLogTellsThatItHoldsUpWhatIsCommitted() {
@@ -140,7 +181,7 @@ class JRaftLogStorageTest {
 
     private JRaftLogStorage open() {
         JRaftLogStorage log = new JRaftLogStorage(
-                clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer(), new DiskHealth(clock));
+                clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer(), health);
         configurations = new ConfigurationManager();
         assertTrue(log.init(options()));
         return log;
