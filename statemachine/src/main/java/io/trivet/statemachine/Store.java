@@ -403,6 +403,11 @@ public final class Store implements AutoCloseable {
         run(live -> live.database().files().limitCompactions(bytes));
     }
 
+    /** Whether writes wait for compactions that are behind. One thread at a time. */
+    public void throttleWrites(boolean isOn) {
+        run(live -> live.database().files().throttleWrites(isOn));
+    }
+
     /** Whether a write with this idempotency key was done, and may still be known. Any thread. */
     public boolean mayHaveOutcome(IdempotencyKey key) {
         return use(live -> KeptOutcomes.mayHave(live.database(), key.value()));

@@ -5,17 +5,21 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.CompactionOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.SstFileMetaData;
 
 /** What the files of a {@link Database} take, and the compactions that make them take less. Any thread, as the database. */
 public final class DatabaseFiles {
@@ -26,11 +30,15 @@ public final class DatabaseFiles {
     private static final Pattern BLOB_FILE = Pattern.compile(
             "^blob_file_number: (\\d+) .*total_blob_bytes: (\\d+) .*garbage_blob_bytes: (\\d+)$", Pattern.MULTILINE);
 
+    /** So many new tables show that their compaction does not fit. RocksDB begins one at four. */
+    private static final int MERGED_NEW_TABLES = 8;
+
     private final Database database;
     private final RocksDB rocks;
     private final SstFileManager fileManager;
     private final CompactRangeOptions reclaiming;
     private volatile long maxCompactionBytes = Long.MAX_VALUE;
+    private final AtomicBoolean isThrottled = new AtomicBoolean(true);
 
     /**
      * A blob file. Sizes are those on disk, after compression.
@@ -193,6 +201,24 @@ public final class DatabaseFiles {
     }
 
     /**
+     * Whether writes wait for compactions that are behind, as they do at first. They must not while {@link #limitCompactions} may forbid
+     * those: the wait would not end. One thread at a time; a change writes a small file.
+     */
+    public void throttleWrites(boolean isOn) {
+        database.checkOpen();
+        if (isThrottled.getAndSet(isOn) == isOn) {
+            return;
+        }
+        for (Family family : Family.values()) {
+            try {
+                rocks.setOptions(database.family(family), RocksOptions.throttling(family, isOn));
+            } catch (RocksDBException e) {
+                // The options hold also when the disk has no space for RocksDB's copy of them, which is never read.
+            }
+        }
+    }
+
+    /**
      * Gives back the disk space of deleted rows, some at a time: in each family of those that the table file with most
      * deletions is about. May take long, until {@link #stopReclaiming}.
      */
@@ -206,6 +232,34 @@ public final class DatabaseFiles {
                     .max(Comparator.<LiveFileMetaData>comparingInt(file -> file.level() == 0 ? 1 : 0)
                             .thenComparingLong(LiveFileMetaData::numDeletions))
                     .ifPresent(file -> reclaim(family, file));
+            mergeNewTables(family);
+        }
+    }
+
+    /**
+     * Each flush adds a table, which each read has to look at. If there is no space to compact them with the older tables, the newest are
+     * merged with each other.
+     */
+    private void mergeNewTables(Family family) {
+        List<SstFileMetaData> newestFirst = rocks.getColumnFamilyMetaData(database.family(family))
+                .levels()
+                .get(0)
+                .files();
+        List<String> names = new ArrayList<>();
+        long spare = spareBytes();
+        for (SstFileMetaData file : newestFirst) {
+            spare -= file.size();
+            if (spare < 0 || file.beingCompacted()) {
+                break;
+            }
+            names.add(file.fileName());
+        }
+        if (names.size() >= MERGED_NEW_TABLES) {
+            try (CompactionOptions options = new CompactionOptions().setCompression(RocksOptions.COMPRESSION)) {
+                rocks.compactFiles(options, database.family(family), names, 0, -1, null);
+            } catch (RocksDBException e) {
+                // Another compaction has taken the files, or the space. A disk that fails shows where data is written.
+            }
         }
     }
 

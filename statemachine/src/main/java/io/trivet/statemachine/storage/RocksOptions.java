@@ -11,11 +11,15 @@ import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 
 /** RocksDB's options for one {@link Database}. What is not set here has RocksDB's default on purpose. */
 final class RocksOptions {
+    /** The same on all levels, so that RocksDB can move a new file down without rewriting it. */
+    static final CompressionType COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
     private static final int BLOOM_BITS_A_KEY = 10;
 
     /** Data goes first: what is read again is in the row cache, and a look-up needs two blocks of indexes for one of data. */
@@ -38,6 +42,12 @@ final class RocksOptions {
 
     /** New tables of the long values are short and hardly overlap, so writes need not slow down at RocksDB's 20. */
     private static final int MANY_NEW_VALUE_TABLES = 64;
+
+    /** RocksDB's defaults: at so many new tables of a family writes slow down, and stop. */
+    private static final int SLOW_NEW_TABLES = 20;
+
+    private static final int MAX_NEW_TABLES = 36;
+    private static final int UNREACHABLE_TABLES = 1 << 20;
 
     private final StoreOptions options;
     private final NativeObjects natives;
@@ -65,14 +75,30 @@ final class RocksOptions {
             // Compactions move only the references to the values. The GarbageCollector says why RocksDB's own is off.
             case VALUES ->
                 family(lookedUpTables())
-                        .setLevel0SlowdownWritesTrigger(MANY_NEW_VALUE_TABLES)
-                        .setLevel0StopWritesTrigger(2 * MANY_NEW_VALUE_TABLES)
+                        .setLevel0SlowdownWritesTrigger(slowNewTables(family))
+                        .setLevel0StopWritesTrigger(maxNewTables(family))
                         .setEnableBlobFiles(true)
                         .setMinBlobSize(0)
                         .setBlobFileSize(BLOB_FILE_BYTES)
                         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                         .setEnableBlobGarbageCollection(false);
         };
+    }
+
+    /** Whether writes to a family wait for its compactions, as they do after it is opened. */
+    static MutableColumnFamilyOptions throttling(Family family, boolean isOn) {
+        return MutableColumnFamilyOptions.builder()
+                .setLevel0SlowdownWritesTrigger(isOn ? slowNewTables(family) : UNREACHABLE_TABLES)
+                .setLevel0StopWritesTrigger(isOn ? maxNewTables(family) : UNREACHABLE_TABLES)
+                .build();
+    }
+
+    private static int slowNewTables(Family family) {
+        return family == Family.VALUES ? MANY_NEW_VALUE_TABLES : SLOW_NEW_TABLES;
+    }
+
+    private static int maxNewTables(Family family) {
+        return family == Family.VALUES ? 2 * MANY_NEW_VALUE_TABLES : MAX_NEW_TABLES;
     }
 
     DBOptions ofDatabase(boolean create) {
@@ -105,8 +131,7 @@ final class RocksOptions {
                 .setWriteBufferSize(options.writeBufferBytes())
                 .setMaxWriteBufferNumber(2)
                 .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
-                // The same on all levels, so that RocksDB can move a new file down without rewriting it.
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setCompressionType(COMPRESSION)
                 .setTableFormatConfig(tables);
     }
 

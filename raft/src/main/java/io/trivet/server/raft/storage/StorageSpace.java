@@ -37,6 +37,9 @@ public final class StorageSpace implements AutoCloseable {
     /** A shortage ends once there is this part of the limit to spare, so that it does not come and go. */
     private static final int MARGIN = 16;
 
+    /** A snapshot is taken at the latest when it would give back this part of what is free. */
+    private static final int PART_OF_FREE = 4;
+
     /** Fewer bytes are not compacted: that would free hardly any space, and end watches that want to resume. */
     private static final long SHORT_PAST = 8 << 20;
 
@@ -133,7 +136,8 @@ public final class StorageSpace implements AutoCloseable {
     Duration look() {
         Inodes files = inodes.refresh();
         long free = freeBytes();
-        long taken = store.figures().tableBytes();
+        StoreFigures figures = store.figures();
+        long taken = figures.tableBytes();
         long kept = reserveBeside(taken);
         long most = limits.maxStoreBytes();
         boolean wasShort = !shortage.isEmpty();
@@ -150,8 +154,9 @@ public final class StorageSpace implements AutoCloseable {
             found = "its store takes " + mebibytes(taken) + " of " + mebibytes(most)
                     + " (limits.max_store); delete keys, or raise the limit";
         }
-        // The rest is for the log, and for what is in memory.
-        store.limitCompactions(canMakeFiles() ? free - kept / 8 : 0);
+        // The rest is for the log, and for what is in memory. Only compactions give space back, so they always get a share.
+        long forCompactions = Math.max(free - kept / 8, (free - figures.memoryTableBytes() - FLUSH_OVERHEAD) / 2);
+        store.limitCompactions(canMakeFiles() ? forCompactions : 0);
         tight = !found.isEmpty() || free < kept + kept / 4 || taken > most - most / MARGIN;
         reserve = kept;
         shortage = found;
@@ -160,6 +165,7 @@ public final class StorageSpace implements AutoCloseable {
         } else if (wasShort && found.isEmpty()) {
             LOG.info("this node has space for more data again");
         }
+        store.throttleWrites(found.isEmpty());
         boolean isAmple = Math.min(free - needed, most - taken) > MOST_IN_LONG_INTERVAL;
         return isAmple ? LONG_INTERVAL : INTERVAL;
     }
@@ -217,7 +223,7 @@ public final class StorageSpace implements AutoCloseable {
             store.flush();
             flushed = changes;
         }
-        if (!shortage.isEmpty() && mayRewrite()) {
+        if (!shortage.isEmpty() && canFlush(store.figures()) && mayRewrite()) { // a compaction flushes first
             store.reclaim();
         }
     }
@@ -235,7 +241,11 @@ public final class StorageSpace implements AutoCloseable {
 
     /** With little space, the next step would need what the last one gives back only with the next snapshot. */
     private boolean mayRewrite() {
-        return canMakeFiles() && supersededBytes() <= reserve / MARGIN;
+        return canMakeFiles() && supersededBytes() <= worthASnapshot();
+    }
+
+    private long worthASnapshot() {
+        return Math.min(reserve / MARGIN, freeBytes() / PART_OF_FREE);
     }
 
     /**
@@ -245,7 +255,7 @@ public final class StorageSpace implements AutoCloseable {
      * @param logBytes how long the log is
      */
     boolean needsSnapshot(long logBytes) {
-        return tight && logBytes + supersededBytes() > reserve / MARGIN && canFlush(store.figures());
+        return tight && logBytes + supersededBytes() > worthASnapshot() && canFlush(store.figures());
     }
 
     /** Snapshots share files with the store, by hard links, until the store has replaced them. A download is no such file. */

@@ -81,14 +81,50 @@ class StorageSpaceTest {
     void when_littleIsToStayFree_then_theStoreCanStillBeWrittenAnew() throws Exception {
         byte[] value = new byte[10 << 20];
         new Random(1).nextBytes(value); // does not compress
-        Command put = new Command.Put(new byte[] {1}, value, "", Condition.ALWAYS);
-        store.apply(List.of(new Entry(1, 1, ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1, put))))));
+        apply(new Command.Put(new byte[] {1}, value, "", Condition.ALWAYS));
         store.flush();
         StorageSpace space = space(400 * MIB, "limits.min_free_disk=0");
         look(space, 16);
         assertEquals("", space.shortage());
         look(space, 14);
         assertFalse(space.shortage().isEmpty());
+    }
+
+    /** RocksDB would stop all writes at 36 new tables. */
+    @Test
+    void when_noCompactionFits_then_writesDoNotWaitForOne() throws Exception {
+        look(space(2048 * MIB), 0);
+        for (int i = 0; i < 40; i++) {
+            apply(new Command.Put(new byte[] {1}, new byte[] {2}, "", Condition.ALWAYS));
+            store.flush();
+            assertFalse(store.figures().writesStopped(), "after flush " + i);
+        }
+    }
+
+    @Test
+    void when_farLessThanTheReserveIsFree_then_deletedKeysStillGiveSpaceBack() throws Exception {
+        byte[] value = new byte[4 << 20];
+        new Random(1).nextBytes(value); // does not compress
+        apply(new Command.Put(new byte[] {1}, value, "", Condition.ALWAYS));
+        store.flush();
+        StorageSpace space = space(2048 * MIB);
+        look(space, 46);
+        space.start(damage -> {});
+
+        apply(new Command.Delete(new byte[] {1}, Condition.ALWAYS));
+        apply(new Command.Compact(store.revision()));
+        clock.advance(Duration.ofSeconds(5));
+
+        assertTrue(store.figures().tableBytes() < MIB, store.figures()::toString);
+    }
+
+    @Test
+    void when_farLessThanTheReserveIsFree_then_lessIsWorthASnapshot() throws Exception {
+        StorageSpace space = space(2048 * MIB);
+        look(space, 400);
+        assertFalse(space.needsSnapshot(10 * MIB));
+        look(space, 20);
+        assertTrue(space.needsSnapshot(10 * MIB));
     }
 
     @Test
@@ -160,6 +196,11 @@ class StorageSpaceTest {
         look(space, 100); // and to compact it, or all writes of the cluster would get 507
         assertEquals("", space.downloadShortage(new Loading(0, 38 * MIB), 1));
         assertFalse(space.downloadShortage(new Loading(0, 39 * MIB), 1).isEmpty());
+    }
+
+    private void apply(Command command) {
+        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1, command)));
+        store.apply(List.of(new Entry(store.appliedIndex() + 1, 1, data)));
     }
 
     private void lookAtInodes(StorageSpace space, long free) {
