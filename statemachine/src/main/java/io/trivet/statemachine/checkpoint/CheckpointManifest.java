@@ -206,7 +206,7 @@ public record CheckpointManifest(
         } catch (CharacterCodingException e) {
             throw new DamagedException("the manifest of " + folder + " is damaged: it is not UTF-8", e);
         } catch (IOException e) {
-            throw new StoreException("cannot read the manifest of " + folder + ": " + Disk.reason(e), e);
+            throw unread("the manifest of " + folder, e);
         }
     }
 
@@ -239,8 +239,13 @@ public record CheckpointManifest(
             }
             return manifest;
         } catch (IOException e) {
-            throw new StoreException("cannot read the checkpoint " + folder + ": " + Disk.reason(e), e);
+            throw unread("the checkpoint " + folder, e);
         }
+    }
+
+    private static StoreException unread(String what, IOException e) {
+        String message = "cannot read " + what + ": " + Disk.reason(e);
+        return Disk.isUnreadable(e) ? new DamagedException(message, e) : new StoreException(message, e);
     }
 
     private void requireNames(Path folder) throws IOException {

@@ -238,7 +238,7 @@ public final class Database implements RowSource, AutoCloseable {
         try {
             return rocks.multiGetAsList(readOptions, Collections.nCopies(keys.size(), family(family)), keys);
         } catch (RocksDBException e) {
-            throw failed("read " + folder, e);
+            throw unread(folder, e);
         }
     }
 
@@ -258,7 +258,7 @@ public final class Database implements RowSource, AutoCloseable {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 return null;
             }
-            throw failed("read " + folder, e);
+            throw unread(folder, e);
         }
     }
 
@@ -267,7 +267,7 @@ public final class Database implements RowSource, AutoCloseable {
         try {
             return rocks.get(family(family), options, key);
         } catch (RocksDBException e) {
-            throw failed("read " + folder, e);
+            throw unread(folder, e);
         }
     }
 
@@ -290,7 +290,7 @@ public final class Database implements RowSource, AutoCloseable {
                 return rows.isValid() ? new Row(rows.key(), rows.value()) : null;
             }
         } catch (RocksDBException e) {
-            throw failed("read " + folder, e);
+            throw unread(folder, e);
         }
     }
 
@@ -435,6 +435,12 @@ public final class Database implements RowSource, AutoCloseable {
         if (closed) {
             throw new StoreException("the store in " + folder + " is closed");
         }
+    }
+
+    /** Unless a bad sector counts as damage, each start would apply the same entry, and fail at the same place. */
+    static StoreException unread(Path folder, RocksDBException cause) {
+        StoreException failure = failed("read " + folder, cause);
+        return Disk.isUnreadable(cause) ? new DamagedException(String.valueOf(failure.getMessage()), cause) : failure;
     }
 
     static StoreException failed(String what, RocksDBException cause) {

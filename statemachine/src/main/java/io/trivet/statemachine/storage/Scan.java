@@ -106,7 +106,7 @@ final class Scan implements AutoCloseable {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 return false;
             }
-            throw Database.failed("read " + folder, e);
+            throw Database.unread(folder, e);
         }
     }
 
