@@ -312,7 +312,9 @@ public final class Node implements AutoCloseable {
                     ExitCode.DATA_FOLDER, "permission denied for " + e.getFile() + "; give it to the node's user", e);
         } catch (IOException | UncheckedIOException | StoreException e) {
             throw new StartupException(
-                    FatalExit.code(e), "the data in " + folder.root() + " cannot be read or repaired: " + e.getMessage(), e);
+                    FatalExit.code(e),
+                    "the data in " + folder.root() + " cannot be read or repaired: " + e.getMessage(),
+                    e);
         }
     }
 

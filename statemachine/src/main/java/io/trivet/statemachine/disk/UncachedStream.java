@@ -22,10 +22,8 @@ public final class UncachedStream extends InputStream {
     private static final OpenOption DIRECT = direct();
 
     /** Only a garbage collection would free one for each file, and an idle node has hardly any. */
-    private static final ThreadLocal<ByteBuffer> BUFFER =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(2 * BLOCK_BYTES)
-                    .alignedSlice(BLOCK_BYTES)
-                    .slice(0, BLOCK_BYTES));
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() ->
+            ByteBuffer.allocateDirect(2 * BLOCK_BYTES).alignedSlice(BLOCK_BYTES).slice(0, BLOCK_BYTES));
 
     private final FileChannel file;
     private final ByteBuffer buffer = BUFFER.get().limit(0);

@@ -43,7 +43,8 @@ class NewTablesTest {
                 database.files().reclaim();
             }
 
-            assertTrue(database.files().immutable().size() < 12, database.files().immutable()::toString);
+            assertTrue(
+                    database.files().immutable().size() < 12, database.files().immutable()::toString);
             for (byte key = 0; key < FLUSHES; key++) {
                 assertNull(database.get(Family.LATEST, new byte[] {key}));
             }

@@ -154,7 +154,8 @@ public final class StorageSpace implements AutoCloseable {
             found = "its store takes " + mebibytes(taken) + " of " + mebibytes(most)
                     + " (limits.max_store); delete keys, or raise the limit";
         }
-        // The rest is for the log, and for what is in memory. Only compactions give space back, so they always get a share.
+        // The rest is for the log, and for what is in memory. Only compactions give space back, so they always get a
+        // share.
         long forCompactions = Math.max(free - kept / 8, (free - figures.memoryTableBytes() - FLUSH_OVERHEAD) / 2);
         store.limitCompactions(canMakeFiles() ? forCompactions : 0);
         tight = !found.isEmpty() || free < kept + kept / 4 || taken > most - most / MARGIN;

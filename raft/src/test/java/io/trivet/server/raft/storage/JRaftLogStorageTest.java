@@ -180,8 +180,8 @@ class JRaftLogStorageTest {
     }
 
     private JRaftLogStorage open() {
-        JRaftLogStorage log = new JRaftLogStorage(
-                clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer(), health);
+        JRaftLogStorage log =
+                new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer(), health);
         configurations = new ConfigurationManager();
         assertTrue(log.init(options()));
         return log;

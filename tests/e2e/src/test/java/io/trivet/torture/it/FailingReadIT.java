@@ -75,7 +75,10 @@ class FailingReadIT {
 
     private static void awaitFailedRead(NodeProcess node) {
         long before = order(node.dataDir()).toFile().length();
-        Poll.until("a read fails", Clusters.PATIENCE, () -> order(node.dataDir()).toFile().length() > before);
+        Poll.until(
+                "a read fails",
+                Clusters.PATIENCE,
+                () -> order(node.dataDir()).toFile().length() > before);
     }
 
     private static void mend(NodeProcess node) throws IOException {
