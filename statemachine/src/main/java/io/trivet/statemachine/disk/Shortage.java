@@ -2,7 +2,6 @@ package io.trivet.statemachine.disk;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** Repeats a read while memory or file descriptors are short ({@link OsError#SHORTAGE}). Stateless; blocks the calling thread. */
 public final class Shortage {
@@ -13,18 +12,18 @@ public final class Shortage {
 
     /** Changes nothing, so it may be repeated. */
     @FunctionalInterface
-    public interface Reading<T extends @Nullable Object> {
+    public interface Reading<T> {
         T run() throws IOException;
     }
 
     private Shortage() {}
 
     /** Throws what the read has thrown last: at once for any other error, and for a shortage after 30 s or an interrupt. */
-    public static <T extends @Nullable Object> T outlast(Reading<T> reading) throws IOException {
+    public static <T> T outlast(Reading<T> reading) throws IOException {
         return outlast(reading, PAUSE);
     }
 
-    static <T extends @Nullable Object> T outlast(Reading<T> reading, Duration pause) throws IOException {
+    static <T> T outlast(Reading<T> reading, Duration pause) throws IOException {
         for (long left = LONGEST.dividedBy(PAUSE); ; left--) {
             try {
                 return reading.run();

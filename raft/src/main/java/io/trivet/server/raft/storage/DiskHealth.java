@@ -8,6 +8,7 @@ import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,8 @@ public final class DiskHealth {
         waiting.start();
         rereads.add(waiting);
         try {
-            return Shortage.<byte @Nullable []>outlast(() -> records.read(index));
+            return Shortage.outlast(() -> Optional.ofNullable(records.read(index)))
+                    .orElse(null);
         } finally {
             rereads.remove(waiting);
         }
