@@ -255,7 +255,7 @@ public final class DatabaseFiles {
             names.add(file.fileName());
         }
         if (names.size() >= MERGED_NEW_TABLES) {
-            try (CompactionOptions options = new CompactionOptions().setCompression(RocksOptions.COMPRESSION)) {
+            try (CompactionOptions options = new CompactionOptions()) {
                 rocks.compactFiles(options, database.family(family), names, 0, -1, null);
             } catch (RocksDBException e) {
                 // Another compaction has taken the files, or the space. A disk that fails shows where data is written.

@@ -17,9 +17,6 @@ import org.rocksdb.SstFileManager;
 
 /** RocksDB's options for one {@link Database}. What is not set here has RocksDB's default on purpose. */
 final class RocksOptions {
-    /** The same on all levels, so that RocksDB can move a new file down without rewriting it. */
-    static final CompressionType COMPRESSION = CompressionType.LZ4_COMPRESSION;
-
     private static final int BLOOM_BITS_A_KEY = 10;
 
     /** Data goes first: what is read again is in the row cache, and a look-up needs two blocks of indexes for one of data. */
@@ -131,7 +128,8 @@ final class RocksOptions {
                 .setWriteBufferSize(options.writeBufferBytes())
                 .setMaxWriteBufferNumber(2)
                 .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
-                .setCompressionType(COMPRESSION)
+                // The same on all levels, so that RocksDB can move a new file down without rewriting it.
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(tables);
     }
 
