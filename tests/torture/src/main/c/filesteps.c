@@ -32,6 +32,8 @@ JNIEXPORT void JNICALL Java_io_trivet_server_steps_FileSteps_intercept(JNIEnv *e
   root = getenv("TRIVET_FILESTEPS");
 }
 
+JNIEXPORT void JNICALL Java_io_trivet_server_steps_FileSteps_exit(JNIEnv *env, jclass class, jint code) { _exit(code); }
+
 /* Whether a name in a directory, or without a name the descriptor itself, is below the root. */
 static int is_ours(int fd, const char *name, char *path) {
   ssize_t length = 0;

@@ -2,6 +2,7 @@ package io.trivet.server.steps;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.trivet.client.KeyValue;
 import io.trivet.client.Range;
@@ -32,8 +33,7 @@ final class Cluster {
     static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("trivet.steps.timeout", 60));
 
     private static final int EIO = 5;
-    private static final Pattern SCRUBBED = Pattern.compile(
-            "node\\.json|raft/meta/raft_meta|raft/log/.*\\.segment|(store|raft/snapshot/snapshot_[0-9]+/store)/.*\\.(sst|blob)");
+    private static final Pattern SCRUBBED = Pattern.compile(".*(node\\.json|raft_meta|\\.segment|\\.sst|\\.blob)");
 
     /** Decides on the steps of {@link #a}. */
     @FunctionalInterface
@@ -43,7 +43,7 @@ final class Cluster {
     }
 
     /** The files of all members at one moment, and the writes acknowledged by then. */
-    record Image(Path directory, Map<String, String> records) {}
+    record Image(Map<Member, Path> homes, Map<String, String> records) {}
 
     final Member a;
     final Member b;
@@ -55,6 +55,9 @@ final class Cluster {
 
     /** What the running check has yet to read, by inode. */
     private final Map<Object, Path> unread = new HashMap<>();
+
+    /** The copies of those members that have changed no file since the last image. */
+    private final Map<Member, Path> saved = new HashMap<>();
 
     private volatile Fault fault;
     private volatile boolean isWatched;
@@ -69,11 +72,19 @@ final class Cluster {
     }
 
     private int before(String operation, Path file) throws Exception {
-        if (members.stream().noneMatch(member -> file.startsWith(member.home()))) { // of a node that was killed
-            return Step.changes(operation) || operation.equals("sync") ? EIO : 0;
-        } else if (!file.startsWith(a.home()) || !(isWatched || operation.equals("read"))) {
-            return 0;
+        for (Member member : members) {
+            if (file.startsWith(member.home())) {
+                int error = member == a && (isWatched || operation.equals("read")) ? step(operation, file) : 0;
+                if (Step.changes(operation)) {
+                    saved.remove(member);
+                }
+                return error;
+            }
         }
+        return Step.writes(operation) ? EIO : 0; // of a node that was killed
+    }
+
+    private int step(String operation, Path file) throws Exception {
         Step step = Step.of(operation, a.home(), file);
         int error = isWatched ? fault.before(step) : 0;
         if (step.isOfCheck() && Files.exists(file)) {
@@ -100,8 +111,9 @@ final class Cluster {
         fault = next;
         FileSteps.unseen(() -> {
             Disk.deleteTree(homes);
+            saved.clear();
             for (Member member : members) {
-                member.moveTo(image.directory().resolve(member.id));
+                member.moveTo(image.homes().get(member));
                 member.exits.clear();
             }
             return null;
@@ -113,9 +125,11 @@ final class Cluster {
     Image save(Path directory) throws Exception {
         return FileSteps.unseen(() -> {
             for (Member member : members) {
-                Trees.copy(member.home(), directory.resolve(member.id));
+                if (!saved.containsKey(member)) {
+                    saved.put(member, Trees.copy(member.home(), directory.resolve(member.id)));
+                }
             }
-            return new Image(directory, Map.copyOf(records));
+            return new Image(Map.copyOf(saved), Map.copyOf(records));
         });
     }
 
@@ -130,7 +144,7 @@ final class Cluster {
     void await(String what, Eventually.Check check) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         String last = "";
-        while (true) {
+        for (int pause = 20; ; pause = Math.min(pause + 10, 200)) {
             boolean staysDown = a.staysDown();
             try {
                 if (check.holds()) {
@@ -140,8 +154,11 @@ final class Cluster {
                 last = ": " + e.getMessage();
             }
             assertTrue(!staysDown, "the node stays down");
-            assertTrue(System.nanoTime() < end, "it hangs, waiting for " + what + last);
-            Thread.sleep(20);
+            if (System.nanoTime() > end) {
+                Thread.getAllStackTraces().forEach((thread, calls) -> System.out.println(thread + " " + List.of(calls)));
+                fail("it hangs, waiting for " + what + last);
+            }
+            Thread.sleep(pause);
         }
     }
 
@@ -228,9 +245,10 @@ final class Cluster {
 
     private Map<Object, Path> filesToScrub() throws Exception {
         Map<Object, Path> files = new HashMap<>();
+        List<String> inUse = List.of("node.json", "store", "raft/log", "raft/meta", "raft/snapshot/snapshot_" + snapshotIndex(a));
         for (Path file : Trees.list(a.data())) {
             Path name = a.data().relativize(file);
-            if (SCRUBBED.matcher(name.toString()).matches()) {
+            if (inUse.stream().anyMatch(name::startsWith) && SCRUBBED.matcher(name.toString()).matches()) {
                 files.put(Trees.inode(file), name);
             }
         }

@@ -38,6 +38,9 @@ final class FileSteps {
         }
     }
 
+    /** Ends the process at once. Java's own ways wait for RocksDB's threads, which may be waiting for Java. */
+    static native void exit(int code);
+
     private static native void intercept();
 
     @SuppressWarnings("LockNotBeforeTry") // the library calls after()

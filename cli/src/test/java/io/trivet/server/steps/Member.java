@@ -73,7 +73,7 @@ final class Member {
                 cluster_id: %s
                 members: [%s]
                 http: {io_threads: 1, worker_threads: 2}
-                raft: {transfer_timeout: 100ms}
+                raft: {election_timeout: 4s, transfer_timeout: 100ms}
                 limits: {min_free_disk: 0}
                 storage: {row_cache: 1MiB, block_cache: 1MiB, write_buffer: 1MiB}
                 """.formatted(id, cluster, listed));

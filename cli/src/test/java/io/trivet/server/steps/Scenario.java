@@ -5,6 +5,11 @@ interface Scenario {
     int SNAPSHOT_ENTRIES = 6;
     String SNAPSHOTS = "raft.snapshot_log_entries=" + SNAPSHOT_ENTRIES;
 
+    /** Whether it is cut off too, besides meeting errors. */
+    default boolean isCut() {
+        return true;
+    }
+
     /** Makes the old state from empty directories. Runs once. */
     void prepare(Cluster cluster) throws Exception;
 

@@ -136,6 +136,12 @@ final class Scenarios {
 
     /** The node starts, leads, sends b entries from its log files, takes writes and a snapshot, and is checked. */
     private static final class Service extends OfThree {
+        /** The torture runs kill nodes in service. */
+        @Override
+        public boolean isCut() {
+            return false;
+        }
+
         @Override
         public void prepare(Cluster cluster) throws Exception {
             super.prepare(cluster);
@@ -296,7 +302,7 @@ final class Scenarios {
                                                     "--from=" + cluster.b.http,
                                                     "--endpoint=" + cluster.a.http,
                                                     "--finish",
-                                                    "--quiet-for=100ms")
+                                                    "--quiet-for=1s")
                                             .code()
                                     == 0);
             cluster.requireRecords(cluster.a);

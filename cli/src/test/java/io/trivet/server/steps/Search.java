@@ -25,12 +25,16 @@ import java.util.regex.Pattern;
  * <ol>
  *   <li>One run without a fault lists the kinds of steps, and saves an image before each change of a file.
  *   <li>A cut resumes from one of these images.
- *   <li>An error is a new run in which the first step of a kind fails. Then the node is killed, and resumes.
+ *   <li>An error is a new run in which the first step of a kind fails. Then the node is killed, and resumes. In service, that
+ *       follows only a write.
  * </ol>
  */
 final class Search {
     /** Begins the lines of the report. All others are the nodes' log. */
     static final String REPORT = "steps: ";
+
+    /** Begins the lines before and after the log of a trial. */
+    static final String TRIAL = "--- ";
 
     private static final String CHOICE = System.getProperty("trivet.steps", "");
     private static final int SAMPLE = Integer.getInteger("trivet.rounds", 6);
@@ -78,11 +82,11 @@ final class Search {
     }
 
     public static void main(String[] scenarios) {
+        FileSteps.load();
         boolean hasFailed = false;
         try {
             Path homes = Path.of(System.getenv("TRIVET_FILESTEPS"));
             Cluster cluster = new Cluster(homes);
-            FileSteps.load();
             for (String name : scenarios) {
                 Search search = new Search(name, cluster, homes.resolveSibling("images"));
                 search.run();
@@ -93,7 +97,7 @@ final class Search {
             report("FAILED, and cannot go on: " + e);
             hasFailed = true;
         }
-        Runtime.getRuntime().halt(hasFailed ? 1 : 0);
+        FileSteps.exit(hasFailed ? 1 : 0);
     }
 
     private static void report(String line) {
@@ -105,7 +109,7 @@ final class Search {
         cluster.load(old, this::record);
         scenario.act(cluster);
         cluster.unwatch();
-        FileSteps.unseen(() -> addCut("at the end"));
+        FileSteps.unseen(() -> scenario.isCut() && addCut("at the end"));
         cluster.stop();
 
         Map<String, Trial> errors = new LinkedHashMap<>();
@@ -123,10 +127,8 @@ final class Search {
 
     private Image prepare() throws Exception {
         Disk.deleteTree(images);
-        for (Member member : cluster.members) {
-            Files.createDirectories(images.resolve("empty").resolve(member.id));
-        }
-        cluster.load(new Image(images.resolve("empty"), Map.of()), step -> 0);
+        Path empty = Files.createDirectories(images.resolve("empty"));
+        cluster.load(new Image(Map.of(cluster.a, empty, cluster.b, empty, cluster.c, empty), Map.of()), step -> 0);
         scenario.prepare(cluster);
         cluster.stop();
         return cluster.save(images.resolve("old"));
@@ -134,7 +136,7 @@ final class Search {
 
     private int record(Step step) throws Exception {
         int count = kinds.merge(step.name(), 1, Integer::sum);
-        if (Step.changes(step.operation())) {
+        if (scenario.isCut() && Step.changes(step.operation())) {
             inRow = step.name().equals(lastChange) ? inRow + 1 : 1;
             lastChange = step.name();
             if (inRow <= SHORT_ROW || Integer.bitCount(inRow) == 1) {
@@ -169,7 +171,7 @@ final class Search {
         });
         scenario.act(cluster);
         cluster.unwatch();
-        if (hasStruck.get()) {
+        if (hasStruck.get() && (scenario.isCut() || Step.writes(kind.substring(0, kind.indexOf(' '))))) {
             cluster.a.kill();
             cluster.a.exits.clear();
             scenario.resume(cluster);
@@ -181,7 +183,7 @@ final class Search {
         List<String> chosen = choose(trials.keySet());
         int missed = 0;
         for (String trial : chosen) {
-            System.out.println("--- " + trial);
+            System.out.println(TRIAL + trial);
             long begun = System.nanoTime();
             String outcome = "passed";
             try {
@@ -198,7 +200,7 @@ final class Search {
                         + cluster.a.exits + "\n" + REPORT + "  replay: -Dtrivet.steps='" + trial + "'");
             }
             cluster.stop();
-            System.out.println("--- " + outcome + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms: " + trial);
+            System.out.println(TRIAL + outcome + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms: " + trial);
         }
         report(name + ": tried " + chosen.size() + " of " + trials.size() + " " + what + "; " + missed
                 + " did not strike");

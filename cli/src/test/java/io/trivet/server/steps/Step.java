@@ -60,4 +60,8 @@ record Step(String operation, Path file, String what, String where, boolean isOf
     static boolean changes(String operation) {
         return CHANGES.contains(operation);
     }
+
+    static boolean writes(String operation) {
+        return changes(operation) || operation.equals("sync");
+    }
 }
