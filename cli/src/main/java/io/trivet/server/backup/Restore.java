@@ -6,7 +6,6 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataFolderException;
-import io.trivet.server.folder.FolderContent;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Origin;
@@ -208,7 +207,7 @@ public final class Restore {
 
     private boolean isUsed() throws BackupException {
         try {
-            return Files.exists(root) && !FolderContent.of(root).isEmpty();
+            return DataFolder.isUsed(root);
         } catch (IOException e) {
             throw new BackupException(Kind.DISK, "cannot look into " + root + ": " + Disk.reason(e), e);
         }

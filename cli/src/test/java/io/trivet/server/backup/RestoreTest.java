@@ -80,13 +80,34 @@ class RestoreTest {
         } else {
             assertEquals("someone else's", Files.readString(aside().resolve("store/data")));
         }
-        if (step.compareTo(Step.MARKED) >= 0) {
+        if (step != Step.VERIFIED) {
             DataFolderException refused = assertThrows(DataFolderException.class, () -> DataFolder.open(config));
             assertTrue(String.valueOf(refused.getMessage()).contains("bin/restore again"), refused.getMessage());
         }
         restore(config, true, passed -> {});
         assertRestored(config);
         assertEquals("someone else's", Files.readString(aside().resolve("store/data")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_restoreIsKilledBeforeItHasWrittenNodeJson_then_noEmptyNodeStarts(boolean isRenamed) throws Exception {
+        NodeConfig config = config(1);
+        if (!isRenamed) {
+            Files.createDirectory(folder.resolve("n1"));
+            Files.createSymbolicLink(config.dataDir(), Files.createDirectory(folder.resolve("volume")));
+        }
+        fillWithOtherNode(config);
+        assertThrows(Killed.class, () -> restore(config, true, killedAfter(Step.MOVED_ASIDE)));
+        DataFolderException refused = assertThrows(DataFolderException.class, () -> DataFolder.open(config));
+        assertTrue(String.valueOf(refused.getMessage()).contains("was interrupted"), refused.getMessage());
+
+        Files.writeString(config.dataDir().resolve("node.json.new"), "{");
+        restore(config, true, passed -> {});
+        assertRestored(config);
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertTrue(files.noneMatch(path -> path.toString().contains(".trivet-restoring")));
+        }
     }
 
     /** As at a mount point, whose root holds a folder of its file system. */

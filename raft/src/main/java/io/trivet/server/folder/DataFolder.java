@@ -61,14 +61,23 @@ public final class DataFolder implements AutoCloseable {
     public static DataFolder open(NodeConfig config) throws DataFolderException {
         return locked(config, folder -> {
             if (folder.isUnused()) {
+                requireNoRestore(folder.root);
                 folder.update(NodeIdentity.fresh(config.nodeId(), config.clusterId()));
             }
+            RestoreMarker.delete(folder.root);
             folder.checkState();
             folder.checkOrigin(config);
             DownloadFolder.deleteIfDiskIsFull(folder.raft().resolve("snapshot"));
             folder.closeToOthers();
             folder.addCopy();
         });
+    }
+
+    private static void requireNoRestore(Path root) throws IOException, DataFolderException {
+        Path marker = RestoreMarker.find(root);
+        if (marker != null) {
+            throw refused(interrupted(root).getMessage() + ", or delete " + marker + " to start without data", null);
+        }
     }
 
     /** Earlier releases write neither a checksum nor a copy. A node starts without them on a full disk. */
@@ -96,6 +105,7 @@ public final class DataFolder implements AutoCloseable {
             } else if (folder.identity().state() != State.RESTORING) {
                 throw refused("the data folder " + folder.root + " holds a node already", null);
             }
+            RestoreMarker.delete(folder.root);
             folder.closeToOthers();
         });
     }
@@ -263,7 +273,12 @@ public final class DataFolder implements AutoCloseable {
     }
 
     private boolean isUnused() throws IOException {
-        return isUnused(root) && !Disk.exists(root.resolve(IDENTITY));
+        return !isUsed(root);
+    }
+
+    /** Whether a directory has a node, or other data. */
+    public static boolean isUsed(Path root) throws IOException {
+        return Disk.exists(root) && (!isUnused(root) || Disk.exists(root.resolve(IDENTITY)));
     }
 
     /**

@@ -60,6 +60,7 @@ public final class FolderContent {
 
     private static boolean isRenamed(Path from, Path to) {
         try {
+            RestoreMarker.create(RestoreMarker.beside(from));
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
             return true;
         } catch (IOException e) {
@@ -78,6 +79,7 @@ public final class FolderContent {
      */
     static Path moveInside(Path root) throws IOException {
         Path part = root.resolve(PART);
+        RestoreMarker.create(RestoreMarker.inside(root));
         Disk.makeFolders(part);
         Path identity = root.resolve(DataFolder.IDENTITY);
         if (Files.exists(identity)) {
