@@ -33,7 +33,7 @@ final class Cluster {
     static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("trivet.steps.timeout", 60));
 
     private static final int EIO = 5;
-    private static final Pattern SCRUBBED = Pattern.compile(".*(node\\.json|raft_meta|\\.segment|\\.sst|\\.blob)");
+    private static final Pattern DATA = Pattern.compile(".*(node\\.json|raft_meta|\\.segment|\\.sst|\\.blob)");
 
     /** Decides on the steps of {@link #a}. */
     @FunctionalInterface
@@ -155,7 +155,8 @@ final class Cluster {
             }
             assertTrue(!staysDown, "the node stays down");
             if (System.nanoTime() > end) {
-                Thread.getAllStackTraces().forEach((thread, calls) -> System.out.println(thread + " " + List.of(calls)));
+                Thread.getAllStackTraces()
+                        .forEach((thread, calls) -> System.out.println(thread + " " + List.of(calls)));
                 fail("it hangs, waiting for " + what + last);
             }
             Thread.sleep(pause);
@@ -206,7 +207,8 @@ final class Cluster {
                 new FutureTask<>(() -> Main.run(new PrintWriter(text), new PrintWriter(text), arguments));
         new Thread(command, "command").start();
         await("trivet " + arguments[0], command::isDone);
-        Ended ended = new Ended(command.get(0, TimeUnit.SECONDS), text.toString().strip());
+        Ended ended =
+                new Ended(command.get(0, TimeUnit.SECONDS), text.toString().strip());
         System.out.println("trivet " + arguments[0] + ": " + ended);
         return ended;
     }
@@ -221,8 +223,8 @@ final class Cluster {
         FileSteps.unseen(() -> {
             unread.clear();
             unread.putAll(filesToScrub());
-            // RocksDB may be writing or dropping a file of the store, so that counts only once a step on it has failed.
-            return unread.values().removeIf(file -> file.startsWith("store"));
+            // Other files count once a step on them has failed. RocksDB may be writing or dropping one of the store's.
+            return unread.values().removeIf(file -> file.startsWith("store") || !isData(file));
         });
         ClusterStatus before = a.client.status();
         CheckedMember checked = new CheckedMember(
@@ -243,12 +245,19 @@ final class Cluster {
         return checked.result().isSound();
     }
 
+    private static boolean isData(Path file) {
+        return DATA.matcher(file.toString()).matches();
+    }
+
     private Map<Object, Path> filesToScrub() throws Exception {
         Map<Object, Path> files = new HashMap<>();
-        List<String> inUse = List.of("node.json", "store", "raft/log", "raft/meta", "raft/snapshot/snapshot_" + snapshotIndex(a));
+        List<String> inUse =
+                List.of("node.json", "store", "raft/log", "raft/meta", "raft/snapshot/snapshot_" + snapshotIndex(a));
         for (Path file : Trees.list(a.data())) {
             Path name = a.data().relativize(file);
-            if (inUse.stream().anyMatch(name::startsWith) && SCRUBBED.matcher(name.toString()).matches()) {
+            if (inUse.stream().anyMatch(name::startsWith)
+                    && Files.isRegularFile(file)
+                    && (isData(name) || name.startsWith("raft/snapshot"))) {
                 files.put(Trees.inode(file), name);
             }
         }

@@ -214,7 +214,8 @@ final class Scenarios {
         }
 
         private static void saveAsEtcd(Member member, OutputStream out) throws Exception {
-            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + member.http + "/v3/maintenance/snapshot"))
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("http://" + member.http + "/v3/maintenance/snapshot"))
                     .POST(HttpRequest.BodyPublishers.ofString("{}"))
                     .build();
             String parts = HttpClient.newHttpClient()

@@ -88,6 +88,9 @@ final class Search {
             Path homes = Path.of(System.getenv("TRIVET_FILESTEPS"));
             Cluster cluster = new Cluster(homes);
             for (String name : scenarios) {
+                if (CHOICE.matches("[a-z-]+: .*") && !CHOICE.startsWith(name + ":")) { // a replay of another scenario
+                    continue;
+                }
                 Search search = new Search(name, cluster, homes.resolveSibling("images"));
                 search.run();
                 hasFailed |= search.hasFailed;

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * A file operation of the node under test.
  *
  * @param what such as {@code read data/store/N.sst}
- * @param where the last two classes on the way to it, with their methods
+ * @param where the last two classes on the way to it, with their methods, and what sets it apart from others there
  * @param isOfCheck whether it is part of the scrub that {@code trivet check} asks for
  */
 record Step(String operation, Path file, String what, String where, boolean isOfCheck) {
@@ -26,7 +26,8 @@ record Step(String operation, Path file, String what, String where, boolean isOf
         StackWalker.getInstance().forEach(frame -> {
             String type = frame.getClassName();
             if (isOfProduct(type)) {
-                methods.putIfAbsent(type.substring(type.lastIndexOf('.') + 1).split("\\$", 2)[0], frame.getMethodName());
+                methods.putIfAbsent(
+                        type.substring(type.lastIndexOf('.') + 1).split("\\$", 2)[0], frame.getMethodName());
             }
         });
         boolean isOfCheck = methods.containsKey("CheckRun") && methods.containsKey("ScrubPass");
@@ -35,12 +36,13 @@ record Step(String operation, Path file, String what, String where, boolean isOf
                 .map(caller -> caller.getKey() + "."
                         + LAMBDA.matcher(caller.getValue()).replaceAll(""))
                 .collect(Collectors.joining(" from "));
+        String purpose = isOfCheck ? " for a check" : methods.containsKey("Replicator") ? " for a follower" : "";
         String kind = NUMBER.matcher(home.relativize(file).toString()).replaceAll("N");
         return new Step(
                 operation,
                 file,
                 operation + " " + (kind.isEmpty() ? "." : kind),
-                (callers.isEmpty() ? "RocksDB" : callers) + (isOfCheck ? " for a check" : ""),
+                (callers.isEmpty() ? "RocksDB" : callers) + purpose,
                 isOfCheck);
     }
 
