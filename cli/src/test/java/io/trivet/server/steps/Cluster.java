@@ -74,7 +74,7 @@ final class Cluster {
     private int before(String operation, Path file) throws Exception {
         for (Member member : members) {
             if (file.startsWith(member.home())) {
-                int error = member == a && (isWatched || operation.equals("read")) ? step(operation, file) : 0;
+                int error = member.equals(a) && (isWatched || operation.equals("read")) ? step(operation, file) : 0;
                 if (Step.changes(operation)) {
                     saved.remove(member);
                 }

@@ -11,15 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every file operation can be the last, and every one can fail. Runs {@link Search} in a JVM that has {@code filesteps.c}. */
 @EnabledOnOs(OS.LINUX)
+@Timeout(value = 1, unit = TimeUnit.DAYS) // for all steps; each trial has a timeout of its own
 class EveryStepTest {
     @TempDir
     private Path folder;

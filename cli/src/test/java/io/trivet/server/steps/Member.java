@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -57,7 +58,12 @@ final class Member {
     }
 
     void moveTo(Path files) throws Exception {
-        FileSteps.unseen(() -> home = Trees.copy(files, homes.resolve(id + "-" + ++copies)));
+        FileSteps.unseen(
+                () -> { // so that no step comes between the copy and the move
+                    copies++;
+                    home = Trees.copy(files, homes.resolve(id + "-" + copies));
+                    return null;
+                });
     }
 
     Path config() {
@@ -98,7 +104,7 @@ final class Member {
             Path own = home;
             Node node = null;
             try {
-                List<String> all = new CopyOnWriteArrayList<>(settings);
+                List<String> all = new ArrayList<>(settings);
                 all.add("data_dir=" + data());
                 node = Node.start(ConfigLoader.load(config(), all), (message, cause) -> exit(own, message));
                 new CountDownLatch(1).await();

@@ -124,8 +124,11 @@ final class Search {
         int steps = kinds.values().stream().mapToInt(Integer::intValue).sum();
         report(name + " has " + steps + " steps of " + kinds.size() + " kinds");
         kinds.forEach((kind, count) -> System.out.println(count + " times: " + kind));
-        tryOut("cuts", cuts);
-        tryOut("errors", errors);
+        int tried = tryOut("cuts", cuts) + tryOut("errors", errors);
+        if (tried == 0 && CHOICE.startsWith(name + ":")) {
+            report("FAILED: this run has no such step; some depend on timing");
+            hasFailed = true;
+        }
     }
 
     private Image prepare() throws Exception {
@@ -182,7 +185,8 @@ final class Search {
         return hasStruck.get();
     }
 
-    private void tryOut(String what, Map<String, Trial> trials) throws Exception {
+    /** Returns how many it has tried. */
+    private int tryOut(String what, Map<String, Trial> trials) throws Exception {
         List<String> chosen = choose(trials.keySet());
         int missed = 0;
         for (String trial : chosen) {
@@ -211,6 +215,7 @@ final class Search {
             report("FAILED: no fault has struck");
             hasFailed = true;
         }
+        return chosen.size();
     }
 
     /** In random order, but each place in the code comes once before any comes again. */
