@@ -111,7 +111,7 @@ final class CheckRun {
         if (pass != null && replica.scrubber().step(pass)) {
             showProgress();
         } else if (pass != null && pass.hasGaps()) {
-            throw new IOException("a file was not scrubbed"); // without a digest, nobody takes this node for sound
+            throw new IOException("a file was not scrubbed"); // without a digest, no member calls it sound
         } else {
             state = new Check(
                     index,
