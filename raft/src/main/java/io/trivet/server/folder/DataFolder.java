@@ -126,7 +126,10 @@ public final class DataFolder implements AutoCloseable {
      * @throws DataFolderException when it is in use or no node's folder
      */
     public static DataFolder forReading(Path root) throws DataFolderException {
-        return ofAnybody(root, DataFolder::lockForReading);
+        Path folder = root.toAbsolutePath().normalize();
+        return Files.exists(IdentityFile.copyOf(folder.resolve(IDENTITY)))
+                ? opened(folder, null, DataFolder::lockForReading, opened -> {})
+                : ofAnybody(root, DataFolder::lockForReading);
     }
 
     private static DataFolder ofAnybody(Path root, Locking locking) throws DataFolderException {

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bin/cluster}: once with real nodes, else with played ones. */
 class ClusterCommandIT {
@@ -71,6 +73,64 @@ class ClusterCommandIT {
                 2,
                 (file, attributes) -> file.toString().matches(".*/aside-.*/(node.json|raft|store)"))) {
             assertEquals(3, files.count());
+        }
+    }
+
+    /** Each file has a state, is missing, is corrupt, or cannot be read. */
+    @ParameterizedTest
+    @Tag("release:scripts")
+    @CsvSource({
+        "member,     member,   raft store, false",
+        "member,     missing,  raft store, false",
+        "missing,    member,   raft store, false",
+        "missing,    missing,  '',         false",
+        "diverged,   diverged, raft store, true",
+        "diverged,   diverged, store,      true",
+        "missing,    diverged, raft store, true",
+        "missing,    left_out, raft store, true",
+        "divergex,   diverged, raft store, true",
+        "unreadable, diverged, raft store, true",
+        "divergex,   missing,  raft store, true",
+        "unreadable, missing,  raft store, true",
+        "missing,    missing,  raft store, true"
+    })
+    void when_aNodeIsReplaced_then_onlyTheDataOfAPlainMemberIsDeleted(
+            String identity, String copy, String directories, boolean isKept) throws IOException {
+        checkout = Checkout.withPlayers(root);
+        checkout.player("java", """
+                case " $* " in
+                  " -version ") echo 'openjdk version "17.0.1" 2021-10-19' >&2 ;;
+                  *" member list "*) printf 'node%s voter\\n' 1 2 3 ;;
+                esac
+                """);
+        Path data = Files.createDirectories(root.resolve("data/node1"));
+        writeIdentity(data.resolve("node.json"), identity);
+        writeIdentity(data.resolve("node.json.copy"), copy);
+        for (String directory : directories.split(" ", -1)) {
+            Files.createDirectories(data.resolve(directory));
+        }
+        List<String> before = names(data);
+
+        assertSays(0, isKept ? "moved the data of node1" : "removed the data of node1", cluster("replace", "node1"));
+
+        List<String> left = names(data);
+        assertEquals(isKept ? 1 : 0, left.size(), left::toString);
+        if (isKept) {
+            assertEquals(before, names(data.resolve(left.get(0))));
+        }
+    }
+
+    private static void writeIdentity(Path file, String state) throws IOException {
+        if (state.equals("unreadable")) {
+            Files.createDirectory(file); // root can read any file
+        } else if (!state.equals("missing")) {
+            Files.writeString(file, "{\n  \"state\" : \"" + state + "\"\n}");
+        }
+    }
+
+    private static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
