@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -310,6 +311,34 @@ class EtcdGatewayTest {
     void when_aCallCannotBeDone_then_theErrorIsEtcds(String path, String body, int status, int code, String text)
             throws Exception {
         assertError(status, code, text, path, body);
+    }
+
+    /** On a node of its own, as other tests read the past. */
+    @Test
+    void when_aRevisionIsCompacted_then_allCallsAgreeOnIt(@TempDir Path other) throws Exception {
+        try (TestNode own = new TestNode(other)) {
+            own.awaitReady();
+            BiFunction<String, Integer, String> ask = (path, revision) -> own.send(
+                            "POST", "/v3/" + path, "{\"key\":\"aw==\",\"revision\":" + revision + "}")
+                    .body();
+            for (int revision = 2; revision <= 5; revision++) {
+                assertEquals(revision, revision(JSON.readTree(ask.apply("kv/put", 0))));
+            }
+            assertEquals(-1, compactedIn(ask.apply("maintenance/hashkv", 0)));
+            for (int compacted : List.of(2, 4, 5)) {
+                assertEquals(5, revision(JSON.readTree(ask.apply("kv/compaction", compacted))));
+                assertEquals(compacted, compactedIn(ask.apply("maintenance/hashkv", 0)));
+                for (String path : List.of("kv/range", "maintenance/hashkv")) {
+                    assertEquals(5, revision(JSON.readTree(ask.apply(path, compacted))), path);
+                    assertTrue(ask.apply(path, compacted - 1).contains("has been compacted"), path);
+                }
+                assertTrue(ask.apply("kv/compaction", compacted).contains("has been compacted"));
+            }
+        }
+    }
+
+    private static long compactedIn(String response) throws Exception {
+        return JSON.readTree(response).path("compact_revision").asLong();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.trivet.etcd.HashKVRequest;
 import io.trivet.etcd.HashKVResponse;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
+import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
 import io.trivet.server.http.message.Request;
@@ -59,7 +60,8 @@ final class HashCall {
     }
 
     private CompletableFuture<HashKVResponse> hash(RangeReader reader, ReadOptions options) {
-        long compacted = lists.compactedRevision();
+        CompactedRevision.requireReadable(options.revision(), lists);
+        long compacted = CompactedRevision.of(lists);
         return reader.sum(
                         lists.parts(),
                         PART_BYTES,
@@ -71,7 +73,7 @@ final class HashCall {
                 .thenApply(sum -> HashKVResponse.newBuilder()
                         .setHeader(headers.at(reader.newest()))
                         .setHash(sum.intValue())
-                        .setCompactRevision(compacted == 0 ? -1 : compacted)
+                        .setCompactRevision(compacted)
                         .setHashRevision(options.revision() == 0 ? reader.newest() : options.revision())
                         .build());
     }

@@ -15,6 +15,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.PartMemory;
+import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
@@ -113,11 +114,7 @@ final class KvCalls {
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }
         return lists.read(range, filter, options, request.executor(), reader -> {
-            // The current revision is always readable, also right after a takeover or a restore has compacted up to it.
-            long revision = options.revision();
-            if (revision > 0 && revision <= lists.compactedRevision() && revision < lists.revision()) {
-                throw EtcdErrors.COMPACTED.exception(); // our own API may still have the last state of that past
-            }
+            CompactedRevision.requireReadable(options.revision(), lists);
             return LongRange.read(reader, longRanges);
         });
     }
@@ -173,19 +170,17 @@ final class KvCalls {
                 .thenApply(done -> TransactionAnswer.of(done, headers.at(done.revision())));
     }
 
-    /** Our compacted revision is the last whose changes are forgotten, etcd's is the first whose changes are known. */
     private CompletableFuture<CompactionResponse> compact(Request request, CompactionRequest asked) {
         long revision = asked.getRevision();
         request.authorization().require(Access.WRITE, KeyRange.ALL);
         ReadOptions options = ReadOptions.linearizable(request.timeout());
         return keys.whenFresh(options, request.executor(), request.executor(), () -> {
-                    long compacted = lists.compactedRevision();
-                    if (compacted > 0 && revision <= compacted + 1) {
+                    if (revision <= CompactedRevision.of(lists)) {
                         throw EtcdErrors.COMPACTED.exception();
                     } else if (revision > lists.revision()) {
                         throw EtcdErrors.FUTURE_REVISION.exception();
                     }
-                    return new Command.Compact(Math.max(0, revision - 1));
+                    return CompactedRevision.compactTo(revision);
                 })
                 .thenCompose(compact -> writes.write(request, compact))
                 .thenApply(outcome -> CompactionResponse.newBuilder()

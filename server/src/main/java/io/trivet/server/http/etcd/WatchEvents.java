@@ -10,6 +10,7 @@ import io.trivet.etcd.WatchCreateRequest.FilterType;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.Change.Kind;
@@ -188,7 +189,7 @@ final class WatchEvents {
                 .setHeader(header)
                 .setWatchId(id)
                 .setCanceled(true)
-                .setCompactRevision(compactedRevision + 1) // the first whose changes are known
+                .setCompactRevision(CompactedRevision.toEtcd(compactedRevision))
                 .build();
     }
 
