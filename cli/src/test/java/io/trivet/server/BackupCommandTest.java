@@ -168,6 +168,7 @@ class BackupCommandTest {
         Path backups = folder.resolve("backups");
         try (TestNode node = new TestNode(folder.resolve("node"))) {
             node.awaitReady();
+            awaitMembersAreWritten(node);
             for (int i = 1; i <= 4; i++) {
                 put(node, "k", "value " + i);
                 Run saved = save(node, backups, "--keep", "2");
@@ -193,6 +194,33 @@ class BackupCommandTest {
         restored.awaitReady();
         assertEquals("value 3", get(restored, "/v1/kv/k").text());
         restored.close();
+    }
+
+    @Test
+    @Tag("gate")
+    void when_aNodeStartsWithoutItsDisk_then_theLastBackupOfItsDataStays() throws Exception {
+        Path backups = folder.resolve("backups");
+        try (TestNode node = new TestNode(folder.resolve("mounted"))) {
+            node.awaitReady();
+            node.awaitLevel(Level.NEWEST);
+            awaitMembersAreWritten(node);
+            put(node, "k", "precious");
+            assertEquals(0, save(node, backups, "--keep", "1").code);
+        }
+        Path good = backups.resolve(names(backups).findFirst().orElseThrow());
+        try (TestNode node = new TestNode(folder.resolve("unmounted"))) {
+            node.awaitReady();
+            node.awaitLevel(Level.NEWEST);
+            awaitMembersAreWritten(node);
+            for (String reason : List.of("its revision 2 is higher", "another incarnation", "another incarnation")) {
+                Run saved = save(node, backups, "--keep", "1");
+                assertEquals(0, saved.code, saved.err);
+                assertTrue(Files.exists(good), saved.out);
+                assertTrue(saved.err.contains("trivet: kept " + good + ": ") && saved.err.contains(reason), saved.err);
+                assertEquals(2, names(backups).count());
+                put(node, "k", "new");
+            }
+        }
     }
 
     @Test
@@ -335,6 +363,19 @@ class BackupCommandTest {
         assertEquals(101, backup.manifest().revision());
         assertEquals(100, backup.manifest().keys());
         assertEquals(0, run("snapshot", "verify", file.toString()).code);
+    }
+
+    @Test
+    void when_onlyTheCopyOfTheIdentityIsLeft_then_theDirectoryCanBeSaved() throws Exception {
+        try (TestNode node = new TestNode(folder.resolve("node"))) {
+            node.awaitReady();
+            put(node, "k", "value");
+        }
+        Path data = folder.resolve("node/data");
+        Files.delete(data.resolve("node.json"));
+        Run saved = run("snapshot", "save", folder.resolve("saved").toString(), "--data-dir", data.toString());
+        assertEquals(0, saved.code, saved.err);
+        assertTrue(saved.out.contains(", 1 keys"), saved.out);
     }
 
     @Test

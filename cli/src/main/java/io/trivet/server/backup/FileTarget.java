@@ -1,7 +1,6 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.statemachine.checkpoint.BackupFile;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -40,10 +39,10 @@ public final class FileTarget implements Target {
     @Override
     public Saved save(Source source, Progress progress) throws BackupException {
         try (PartFile part = PartFile.create(file)) {
-            BackupFile backup = part.write(source, progress);
+            Saved saved = part.write(source, progress);
             requireFree();
             part.rename(file);
-            return new Saved(given, backup);
+            return saved.at(given);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,11 +64,16 @@ public final class FolderTarget implements Target {
     @Override
     public Saved save(Source source, Progress progress) throws BackupException {
         Instant begun = clock.instant();
-        try (PartFile part = PartFile.create(folder.resolve(UNNAMED + UUID.randomUUID()))) {
-            BackupFile backup = part.write(source, progress);
-            Path file = folder.resolve(BackupName.of(backup.manifest(), begun));
+        try (PartFile part = newPart(folder)) {
+            Saved saved = part.write(source, progress);
+            Path file = folder.resolve(BackupName.of(saved.backup().manifest(), begun));
             part.rename(file);
-            return new Saved(file, backup);
+            return saved.at(file);
         }
+    }
+
+    /** A part that the next save in the directory deletes if this process is interrupted. */
+    static PartFile newPart(Path directory) throws BackupException {
+        return PartFile.create(directory.resolve(UNNAMED + UUID.randomUUID()));
     }
 }

@@ -1,6 +1,7 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.backup.Target.Saved;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
@@ -91,15 +92,14 @@ final class PartFile implements AutoCloseable {
     }
 
     /** Writes the backup and verifies it. */
-    BackupFile write(Source source, Progress progress) throws BackupException {
+    Saved write(Source source, Progress progress) throws BackupException {
         try {
             OutputStream out = new Counting(Channels.newOutputStream(channel), progress.begin("written"));
             source.writeTo(out);
             out.flush();
             channel.force(true);
             BackupFile backup = BackupFile.verify(path, progress.begin("verified"));
-            requireSound(source, backup, progress);
-            return backup;
+            return new Saved(path, backup, requireSound(source, backup, progress));
         } catch (IOException e) {
             throw cannotWrite(path, e);
         } catch (StoreException e) {
@@ -107,9 +107,9 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    private void requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
+    private Incarnation requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
         try {
-            Verification.requireSound(new TrivetBackup(path, backup), work(path), progress);
+            return Verification.requireSound(new TrivetBackup(path, backup), work(), progress);
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP
                     ? new BackupException(
@@ -118,7 +118,11 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** Where the store of a part is extracted, to be verified. */
+    /** Where a store may be extracted while the part is open. */
+    Path work() {
+        return work(path);
+    }
+
     private static Path work(Path part) {
         return part.resolveSibling(part.getFileName() + ".store");
     }
@@ -133,11 +137,12 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** Deletes the part, unless it has got its name. */
+    /** Deletes the part and its {@link #work}, unless it has got its name. */
     @Override
     public void close() throws BackupException {
         try (channel) {
             if (!renamed) {
+                Disk.deleteTree(work());
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {

@@ -6,7 +6,11 @@ import java.nio.file.Path;
 /** Where a backup is saved. */
 public interface Target {
     /** A file that is complete, verified and on disk. */
-    record Saved(Path file, BackupFile backup) {}
+    record Saved(Path file, BackupFile backup, Incarnation incarnation) {
+        Saved at(Path name) {
+            return new Saved(name, backup, incarnation);
+        }
+    }
 
     /** Saves a backup. If that fails, existing files are unchanged and nothing is left beside them. */
     Saved save(Source source, Progress progress) throws BackupException;

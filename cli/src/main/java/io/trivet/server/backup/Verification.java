@@ -38,10 +38,12 @@ public record Verification(Restorable backup, AuditReport audit, String content)
      * data.
      *
      * @param work a directory for the store, which is made and deleted
+     * @return what the store tells of its cluster
      */
-    static void requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
+    static Incarnation requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
             audit(digested.path(), backup, progress);
+            return new Incarnation(backup.store().membership(), digested.revision());
         }
     }
 

@@ -51,7 +51,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Saves a backup of a running cluster, from the first node that provides one.",
             "With --keep, it is saved in a directory and named after cluster, time and revision. The "
-                    + "cluster's oldest backups there are deleted.",
+                    + "cluster's oldest backups there are deleted, but none with a higher revision, nor the newest of another "
+                    + "incarnation of the cluster.",
             "With --data-dir, it is built from the store and the whole log of a stopped node, which are not "
                     + "modified. Use this for disaster recovery after a permanent loss of quorum."
         },
@@ -131,11 +132,24 @@ final class SaveCommand implements Callable<Integer> {
                 dataDir == null ? fromFirstNode(node -> save(target, node), () -> false) : fromFolder(target, dataDir);
         print(saved);
         if (keep != null) {
-            for (Path old : OldBackups.delete(saved, keep)) {
-                spec.commandLine().getOut().println("deleted " + old);
-            }
+            OldBackups.delete(saved, keep, new Rotation());
         }
         return ExitCode.OK.code();
+    }
+
+    private final class Rotation implements OldBackups.Report {
+        @Override
+        public void deleted(Path old) {
+            spec.commandLine().getOut().println("deleted " + old);
+        }
+
+        /** To standard error, which cron sends to the operator. */
+        @Override
+        public void kept(Path old, String reason) {
+            spec.commandLine()
+                    .getErr()
+                    .println("trivet: kept " + old + ": " + reason + "; move or delete it once you no longer need it");
+        }
     }
 
     private void print(Saved saved) {

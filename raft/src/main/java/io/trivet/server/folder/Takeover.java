@@ -37,7 +37,8 @@ public record Takeover(
         long term,
         long clusterMillis,
         Map<String, String> reasons) {
-    private static final long LEAST_BUMP = 1_000_000_000;
+    /** Every takeover raises the revision by at least this. */
+    public static final long LEAST_BUMP = 1_000_000_000;
 
     /** More than a cluster makes. */
     private static final long REVISIONS_PER_SECOND = 1_000_000;

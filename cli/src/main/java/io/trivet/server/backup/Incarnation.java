@@ -1,0 +1,57 @@
+package io.trivet.server.backup;
+
+import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.folder.Takeover;
+import io.trivet.statemachine.checkpoint.BackupFile;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.Meta;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a backup tells of the cluster incarnation that it is from. No backup has the incarnation's ID, but the store in it lists the random
+ * instance of every data directory that is or was a member. That list only grows, and a cluster that is formed anew or restored begins
+ * with other instances. A takeover keeps the list; it removes members and raises the revision.
+ *
+ * @param members empty in the first moments of a cluster, before its leader has written them
+ * @param revision of the backup
+ */
+public record Incarnation(Membership members, long revision) {
+    /** Extracts a backup beside itself, and thereby verifies its digests. */
+    static Incarnation read(Path backup) throws BackupException {
+        try (PartFile part = FolderTarget.newPart(Disk.parent(backup))) {
+            long revision = BackupFile.extract(backup, part.work(), bytes -> {}).manifest().revision();
+            try (Database store = Database.openToRead(part.work(), StoppedNode.STORE)) {
+                return new Incarnation(Meta.membership(store), revision);
+            }
+        } catch (StoreException e) {
+            throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    boolean isKnown() {
+        return !instances().isEmpty();
+    }
+
+    /** Whether this is the same incarnation as that of another backup, at the same or a later revision. False when that is not known. */
+    boolean continues(Incarnation earlier) {
+        boolean mayHaveTakenOver = revision - earlier.revision >= Takeover.LEAST_BUMP
+                && !members.removed().equals(earlier.members.removed());
+        return earlier.isKnown()
+                && instances().containsAll(earlier.instances())
+                && revision >= earlier.revision
+                && !mayHaveTakenOver;
+    }
+
+    private Set<String> instances() {
+        return Stream.concat(members.members().stream().map(Member::instance), members.removed().stream())
+                .filter(instance -> !instance.isEmpty())
+                .collect(Collectors.toSet());
+    }
+}
