@@ -78,8 +78,10 @@ raft:
     certificate: none  # the path of a file or none
     # The unencrypted private key of that certificate.
     key: none  # the path of a file or none
-    # The cluster's own CA; anyone with a certificate from it is trusted as a member.
+    # The members' CA; any certificate from it that allows serverAuth and has an allowed name is a member's.
     ca: none  # the path of a file or none
+    # If not empty, a member's certificate needs one of these as its common name (CN) or as a DNS name.
+    allowed_names: []  # a list of names without wildcards, such as [node1, node2.example.com]
     # Whether members may also connect in plaintext, while a cluster migrates to TLS.
     optional: false  # true or false
 

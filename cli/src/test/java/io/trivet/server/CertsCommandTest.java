@@ -79,6 +79,20 @@ class CertsCommandTest {
         assertEquals("root", Files.getOwner(Path.of(cert("ca.key"))).getName());
     }
 
+    @Test
+    void when_aCertificateIsForAClient_then_itIsNoMembers() throws Exception {
+        assertEquals(0, run("certs", certs(), "--client", "me"), output::toString);
+        int code = run(
+                "server",
+                "--check",
+                "--set=data_dir=" + folder.resolve("data"),
+                "--set=raft.tls.certificate=" + cert("me.crt"),
+                "--set=raft.tls.key=" + cert("me.key"),
+                "--set=raft.tls.ca=" + cert("ca.crt"));
+        assertEquals(2, code, output::toString);
+        assertTrue(output.toString().contains("is not for servers"), output::toString);
+    }
+
     /** Such as that of kubeadm. */
     @Test
     void when_theAuthorityHasAnRsaKey_then_itSignsWhatOpensslAccepts() throws Exception {

@@ -60,8 +60,8 @@ final class CertsCommand implements Callable<Integer> {
             names = "--client",
             paramLabel = "NAME",
             description =
-                    "creates a certificate for this client; may be repeated. Use another DIR than for the members:"
-                            + " a certificate from their CA also opens the Raft port")
+                    "creates a certificate for this client; may be repeated. It lacks serverAuth, so it does not open"
+                            + " the Raft port, except on nodes before 0.7.0")
     private List<String> clients = List.of();
 
     @Option(
@@ -94,7 +94,7 @@ final class CertsCommand implements Callable<Integer> {
             write(member.id(), authority.issue(member.id(), hosts, Duration.ofDays(days)), nodes);
         }
         for (String client : clients) {
-            write(client, authority.issue(client, List.of(), Duration.ofDays(days)), Optional.empty());
+            write(client, authority.issueForClient(client, Duration.ofDays(days)), Optional.empty());
         }
         return ExitCode.OK.code();
     }
@@ -120,7 +120,7 @@ final class CertsCommand implements Callable<Integer> {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "there can be no folder " + folder, e);
+            throw new CommandLine.ParameterException(spec.commandLine(), "cannot create the directory " + folder, e);
         }
         CertificateAuthority created = CertificateAuthority.create("Trivet CA", AUTHORITY_VALID);
         created.own().write(certificate, key);

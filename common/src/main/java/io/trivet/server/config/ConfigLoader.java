@@ -152,7 +152,8 @@ public final class ConfigLoader {
                         Settings.HTTP_CERTIFICATE,
                         Settings.HTTP_KEY,
                         Settings.CLIENT_CA,
-                        Settings.HTTP_TLS_OPTIONAL));
+                        Settings.HTTP_TLS_OPTIONAL,
+ List.of()));
     }
 
     private static Address listen(Values values, Setting<Address> setting, Address reachedAt) {
@@ -177,7 +178,8 @@ public final class ConfigLoader {
                         Settings.RAFT_CERTIFICATE,
                         Settings.RAFT_KEY,
                         Settings.RAFT_CA,
-                        Settings.RAFT_TLS_OPTIONAL));
+                        Settings.RAFT_TLS_OPTIONAL,
+ values.require(Settings.RAFT_ALLOWED_NAMES)));
     }
 
     private static @Nullable Tls tls(
@@ -185,7 +187,8 @@ public final class ConfigLoader {
             Setting<Path> certificate,
             Setting<Path> key,
             Setting<Path> authorities,
-            Setting<Boolean> optional) {
+            Setting<Boolean> optional,
+ List<String> allowedNames) {
         if (values.require(certificate).equals(ValueType.NONE)) {
             return null;
         }
@@ -194,7 +197,8 @@ public final class ConfigLoader {
                 values.require(certificate),
                 values.require(key),
                 trusted.equals(ValueType.NONE) ? null : trusted,
-                values.require(optional));
+                values.require(optional),
+ allowedNames);
     }
 
     private static Auth auth(Values values) {

@@ -21,6 +21,7 @@ import static io.trivet.server.config.Settings.MEMBER_HTTP;
 import static io.trivet.server.config.Settings.MEMBER_ID;
 import static io.trivet.server.config.Settings.MEMBER_RAFT;
 import static io.trivet.server.config.Settings.NODE_ID;
+import static io.trivet.server.config.Settings.RAFT_ALLOWED_NAMES;
 import static io.trivet.server.config.Settings.RAFT_CA;
 import static io.trivet.server.config.Settings.RAFT_CERTIFICATE;
 import static io.trivet.server.config.Settings.RAFT_KEY;
@@ -68,7 +69,7 @@ final class ConfigRules {
         checkAudit();
         checkClientCertificates();
         checkTls(List.of(HTTP_CERTIFICATE, HTTP_KEY), CLIENT_CA, HTTP_TLS_OPTIONAL);
-        checkTls(List.of(RAFT_CERTIFICATE, RAFT_KEY, RAFT_CA), RAFT_TLS_OPTIONAL);
+        checkTls(List.of(RAFT_CERTIFICATE, RAFT_KEY, RAFT_CA), RAFT_ALLOWED_NAMES, RAFT_TLS_OPTIONAL);
     }
 
     /** An operator who sets one of these wants TLS, which needs the first ones. */

@@ -168,8 +168,19 @@ public record NodeConfig(
      *
      * @param authorities who has to have issued the certificates of those who connect; null when they need none
      * @param isOptional whether they may connect without TLS too
+     * @param allowedNames of which a member's certificate needs one; empty when any name is allowed
      */
-    public record Tls(Path certificate, Path key, @Nullable Path authorities, boolean isOptional) {}
+    public record Tls(
+            Path certificate, Path key, @Nullable Path authorities, boolean isOptional, List<String> allowedNames) {
+        public Tls {
+            allowedNames = List.copyOf(allowedNames);
+        }
+
+        /** Allows any name. */
+        public Tls(Path certificate, Path key, @Nullable Path authorities, boolean isOptional) {
+            this(certificate, key, authorities, isOptional, List.of());
+        }
+    }
 
     /**
      * The access to the node; every client has it all where there is no root token.

@@ -1,6 +1,7 @@
 package io.trivet.server.config;
 
 import static io.trivet.server.config.ValueType.address;
+import static io.trivet.server.config.ValueType.certificateNames;
 import static io.trivet.server.config.ValueType.count;
 import static io.trivet.server.config.ValueType.duration;
 import static io.trivet.server.config.ValueType.file;
@@ -194,7 +195,12 @@ public final class Settings {
             "raft.tls.ca",
             file(),
             "none",
-            "The cluster's own CA; anyone with a certificate from it is trusted as a member.");
+            "The members' CA; any certificate from it that allows serverAuth and has an allowed name is a member's.");
+    static final Setting<List<String>> RAFT_ALLOWED_NAMES = setting(
+            "raft.tls.allowed_names",
+            certificateNames(),
+            "[]",
+            "If not empty, a member's certificate needs one of these as its common name (CN) or as a DNS name.");
     static final Setting<Boolean> RAFT_TLS_OPTIONAL = setting(
             "raft.tls.optional",
             yesOrNo(),

@@ -35,6 +35,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     private static final Pattern LIST = Pattern.compile("\\[(.*)]");
     private static final Pattern ORIGIN =
             Pattern.compile("([a-z][a-z0-9+.-]*://[!-~&&[^/?#@*,]]+)/?", Pattern.CASE_INSENSITIVE);
+    private static final Pattern CERTIFICATE_NAME = Pattern.compile("([^\\[\\]\"'*=\\p{Cntrl}]+)");
     private static final Pattern FOR_SHELL = Pattern.compile("^~|\\$[A-Za-z_{(]");
     private static final String PORTS = "with a port from " + Addresses.MIN_PORT + " to " + Addresses.MAX_PORT;
 
@@ -157,22 +158,31 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
 
     /** Web sites as browsers name them in {@code Origin} (RFC 6454), without a path. */
     static ValueType<List<String>> origins() {
-        return new ValueType<>(
-                "a list of origins such as [https://app.example.com]", ValueType::parseOrigins, text -> "", true);
+        return list("a list of origins such as [https://app.example.com]", ORIGIN);
     }
 
-    private static @Nullable List<String> parseOrigins(String text) {
+    /** Names that certificates give to their owners. */
+    static ValueType<List<String>> certificateNames() {
+        return list("a list of names without wildcards, such as [node1, node2.example.com]", CERTIFICATE_NAME);
+    }
+
+    /** @param form of an element; its first group is the value */
+    private static ValueType<List<String>> list(String expected, Pattern form) {
+        return new ValueType<>(expected, text -> parseList(text, form), text -> "", true);
+    }
+
+    private static @Nullable List<String> parseList(String text, Pattern form) {
         Matcher list = LIST.matcher(text.strip());
         String content = list.matches() ? list.group(1) : text;
-        List<String> origins = new ArrayList<>();
+        List<String> values = new ArrayList<>();
         for (String element : content.isBlank() ? new String[0] : content.split(",", -1)) {
-            Matcher origin = ORIGIN.matcher(element.strip());
-            if (!origin.matches()) {
+            Matcher value = form.matcher(element.strip());
+            if (!value.matches()) {
                 return null;
             }
-            origins.add(origin.group(1));
+            values.add(value.group(1));
         }
-        return origins;
+        return values;
     }
 
     public static ValueType<Integer> integer(int min, int max) {

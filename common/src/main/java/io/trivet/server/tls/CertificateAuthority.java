@@ -108,7 +108,12 @@ public final class CertificateAuthority {
         return issue(name, hosts, valid, List.of(FOR_SERVERS, FOR_CLIENTS));
     }
 
-    /** @param uses object identifiers for the extended key usage */
+    /** Issues a certificate for a client. Members refuse it on the Raft port. */
+    public Credential issueForClient(String name, Duration valid) {
+        return issue(name, List.of(), valid, List.of(FOR_CLIENTS));
+    }
+
+    /** @param uses object identifiers for the extended key usage; none for a certificate without that extension */
     Credential issue(String name, Collection<String> hosts, Duration valid, List<String> uses) {
         try {
             KeyPair keys = newKeys();
@@ -119,8 +124,10 @@ public final class CertificateAuthority {
                     .setSigningKey(own.key)
                     .setSignatureAlgorithmName(KeyMaterial.signatureAlgorithm(own.key))
                     .addExtension(new AuthorityKeyIdentifierExtension(ownKeyId(), null, null))
-                    .addExtension(new KeyUsageExtension(true, KeyUsage.digitalSignature))
-                    .addExtension(new ExtendedKeyUsageExtension(false, uses));
+                    .addExtension(new KeyUsageExtension(true, KeyUsage.digitalSignature));
+            if (!uses.isEmpty()) {
+                certificate.addExtension(new ExtendedKeyUsageExtension(false, uses));
+            }
             if (!names.isEmpty()) {
                 certificate.addExtension(new SubjectAlternativeNamesExtension(false, names));
             }

@@ -2,15 +2,17 @@ package io.trivet.server.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Finds out whether others can accept a certificate: before it is used, and not when connections fail already. A
- * self-signed one is not checked: others accept it if they have been given it.
+ * Finds out whether others can accept a certificate: before it is used, and not when connections fail already. TLS does not check a
+ * self-signed one: others accept it if they have been given it. Members also check each other with {@link #requireMember}.
  */
 final class CertificateCheck {
     /** Extended key usages with which a server may be: its own, any, and two that are older than the standard. */
@@ -19,6 +21,9 @@ final class CertificateCheck {
 
     /** Bits of the key usage (RFC 5280, section 4.2.1.3) of which TLS needs one: to sign, to encrypt keys, or to agree on them. */
     private static final List<Integer> TLS_BITS = List.of(0, 2, 4);
+
+    /** The type of a DNS name among the subject's alternative names (RFC 5280, section 4.2.1.6). */
+    private static final Integer DNS_NAME = 2;
 
     private CertificateCheck() {}
 
@@ -31,11 +36,10 @@ final class CertificateCheck {
         X509Certificate own = material.ownCertificate();
         try {
             own.checkValidity();
-            List<String> uses = own.getExtendedKeyUsage();
             boolean[] bits = own.getKeyUsage();
             if (isSelfSigned(own)) {
                 return;
-            } else if (uses != null && Collections.disjoint(uses, SERVER_USES)) {
+            } else if (!isForServers(own)) {
                 throw new CertificateException(TlsProblem.NOT_FOR_SERVERS);
             } else if (bits != null && TLS_BITS.stream().noneMatch(bit -> bits[bit])) {
                 throw new CertificateException("its certificate is not for TLS (keyUsage)");
@@ -66,6 +70,51 @@ final class CertificateCheck {
         } catch (CertificateException e) {
             throw refused(material, e);
         }
+    }
+
+    /**
+     * For members, which allow the same names as this one.
+     *
+     * @throws TlsException when they do not take it for a member's
+     */
+    static void asMember(KeyMaterial material, List<String> allowedNames) throws TlsException {
+        try {
+            requireMember(material.ownCertificate(), allowedNames);
+        } catch (CertificateException e) {
+            throw refused(material, e);
+        }
+    }
+
+    /**
+     * Tells a member's certificate from the others that its CA has issued, such as those of clients.
+     *
+     * @param allowedNames empty when any name is allowed
+     * @throws CertificateException when it is not a member's
+     */
+    static void requireMember(X509Certificate certificate, List<String> allowedNames) throws CertificateException {
+        String which = "its certificate for '"
+                + certificate.getSubjectX500Principal().getName().replaceAll("\\p{Cntrl}", "?") + "'";
+        if (!isForServers(certificate)) {
+            throw new CertificateException(which + " lacks serverAuth (extendedKeyUsage), which a member needs");
+        } else if (!allowedNames.isEmpty() && !hasName(certificate, allowedNames)) {
+            throw new CertificateException(which + " has none of the names in raft.tls.allowed_names");
+        }
+    }
+
+    /** Without the extension, a certificate is for every use (RFC 5280, section 4.2.1.12). */
+    private static boolean isForServers(X509Certificate certificate) throws CertificateException {
+        List<String> uses = certificate.getExtendedKeyUsage();
+        return uses == null || !Collections.disjoint(uses, SERVER_USES);
+    }
+
+    private static boolean hasName(X509Certificate certificate, List<String> allowed) throws CertificateException {
+        Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+        Stream<String> dnsNames = Stream.ofNullable(alternatives)
+                .flatMap(Collection::stream)
+                .filter(name -> DNS_NAME.equals(name.get(0)))
+                .map(name -> String.valueOf(name.get(1)));
+        return Stream.concat(Stream.ofNullable(CommonName.of(certificate)), dnsNames)
+                .anyMatch(name -> allowed.stream().anyMatch(name::equalsIgnoreCase));
     }
 
     private static boolean isSelfSigned(X509Certificate certificate) {

@@ -1,14 +1,18 @@
 package io.trivet.server.tls;
 
 import io.trivet.server.config.NodeConfig;
+import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +74,7 @@ public final class TlsFiles {
     static TlsFiles open(String section, NodeConfig.Tls config, InstantSource clock) throws TlsException {
         try {
             TlsFiles files = new TlsFiles(section, config, clock);
-            files.findRefusal(files.current)
+            files.firstRefusal()
                     .ifPresent(refusal -> LOG.warn("{} needs another certificate: {}", section, refusal.getMessage()));
             return files;
         } catch (TlsException e) {
@@ -87,7 +91,9 @@ public final class TlsFiles {
     public static void check(String section, NodeConfig.Tls config) throws TlsException {
         try {
             TlsFiles files = new TlsFiles(section, config, InstantSource.system());
-            files.checkAcceptance(files.current);
+            for (Check check : files.checks()) {
+                check.run(files.current);
+            }
         } catch (TlsException e) {
             throw in(section, e);
         }
@@ -97,21 +103,32 @@ public final class TlsFiles {
         return new TlsException(section + ": " + e.getMessage(), e);
     }
 
-    private void checkAcceptance(KeyMaterial material) throws TlsException {
-        if (section.equals(OF_MEMBERS)) {
-            CertificateCheck.forMembers(material);
-        } else {
-            CertificateCheck.forClients(material);
+    /** One reason for which others may refuse a certificate. */
+    private interface Check {
+        void run(KeyMaterial material) throws TlsException;
+
+        default Optional<TlsException> refusal(KeyMaterial material) {
+            try {
+                run(material);
+                return Optional.empty();
+            } catch (TlsException e) {
+                return Optional.of(e);
+            }
         }
     }
 
-    private Optional<TlsException> findRefusal(KeyMaterial material) {
-        try {
-            checkAcceptance(material);
-            return Optional.empty();
-        } catch (TlsException e) {
-            return Optional.of(e);
-        }
+    private List<Check> checks() {
+        return section.equals(OF_MEMBERS)
+                ? List.of(
+                        CertificateCheck::forMembers,
+                        material -> CertificateCheck.asMember(material, config.allowedNames()))
+                : List.of(CertificateCheck::forClients);
+    }
+
+    private Optional<TlsException> firstRefusal() {
+        return checks().stream()
+                .flatMap(check -> check.refusal(current).stream())
+                .findFirst();
     }
 
     private KeyMaterial read() throws TlsException {
@@ -124,10 +141,11 @@ public final class TlsFiles {
             KeyMaterial found = read();
             if (!found.equals(current)) {
                 SSLContext next = found.context();
-                Optional<TlsException> refusal = findRefusal(found);
-                // Others accept the current one although it looks as bad, so they accept its successor too.
-                if (refusal.isPresent() && findRefusal(current).isEmpty()) {
-                    throw refusal.get();
+                for (Check check : checks()) {
+                    // If the current one fails a check too, others do not apply that check, or refuse both.
+                    if (check.refusal(current).isEmpty()) {
+                        check.run(found);
+                    }
                 }
                 context = next;
                 current = found;
@@ -203,6 +221,22 @@ public final class TlsFiles {
         parameters.setNeedClientAuth(config.authorities() != null);
         engine.setSSLParameters(parameters);
         return engine;
+    }
+
+    /**
+     * Checks the other side after the handshake, in which TLS has checked only its CA. That also covers a resumed session.
+     *
+     * @throws IOException when these files are for members, and the other side's certificate is not a member's
+     */
+    public void checkPeer(SSLSession session) throws IOException {
+        if (section.equals(OF_MEMBERS)) {
+            try {
+                CertificateCheck.requireMember(
+                        (X509Certificate) session.getPeerCertificates()[0], config.allowedNames());
+            } catch (CertificateException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
     }
 
     /** For a connection that this node has opened. */

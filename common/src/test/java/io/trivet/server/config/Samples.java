@@ -91,6 +91,7 @@ final class Samples {
         good.put("raft.tls.certificate", "tls/raft.crt");
         good.put("raft.tls.key", "tls/raft.key");
         good.put("raft.tls.ca", "tls/ca.crt");
+        good.put("raft.tls.allowed_names", "[one, two.example.org]");
         good.put("raft.tls.optional", "true");
         good.put("auth.root_token", "a.long~token");
         good.put("auth.root_token_file", "/etc/trivet/root-token");

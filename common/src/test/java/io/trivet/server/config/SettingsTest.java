@@ -114,7 +114,7 @@ class SettingsTest {
                         Duration.ofSeconds(4),
                         20,
                         true,
-                        new Tls(Path.of("tls/raft.crt"), Path.of("tls/raft.key"), Path.of("tls/ca.crt"), true)),
+                        new Tls(Path.of("tls/raft.crt"), Path.of("tls/raft.key"), Path.of("tls/ca.crt"), true, List.of("one", "two.example.org"))),
                 new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false),
                 new Limits(
                         1024,
@@ -176,6 +176,15 @@ class SettingsTest {
         assertEquals(List.of("https://a.b", "http://[::1]:80"), type.parse("https://a.b/ ,http://[::1]:80"));
         assertEquals(List.of("app://x"), type.parse("[app://x]"));
         for (String refused : List.of("*", "null", "a.b", "https://", "https://a.b/c", "https://*.a.b", "https://a,")) {
+            assertEquals(null, type.parse(refused), refused);
+        }
+    }
+
+    @Test
+    void when_certificateNamesAreListed_then_thoseThatWouldMatchNothingAreRefused() {
+        ValueType<List<String>> type = ValueType.certificateNames();
+        assertEquals(List.of("system:node:a", "Peer One"), type.parse(" system:node:a ,Peer One"));
+        for (String refused : List.of("*.example.org", "CN=a", "[\"a\"]", "[a", "a,,b")) {
             assertEquals(null, type.parse(refused), refused);
         }
     }

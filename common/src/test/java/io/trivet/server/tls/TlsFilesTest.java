@@ -3,6 +3,7 @@ package io.trivet.server.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsFilesTest {
     @TempDir
@@ -157,5 +160,31 @@ class TlsFilesTest {
         issue("new").write(certificate, key);
         pass(Duration.ofSeconds(1));
         assertNotSame(old, files.context());
+    }
+
+    /** Also if the node does not know its own CA, so that the current certificate fails another check. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_theNewCertificateHasNoAllowedName_then_theOldOneIsKept(boolean knowsOwnAuthority) throws Exception {
+        CertificateAuthority known =
+                knowsOwnAuthority ? authority : CertificateAuthority.create("the others'", Duration.ofDays(1));
+        files = TlsFiles.open("raft.tls", allowing(known, "old", "good"), () -> now);
+        assertKept(issue("web"), "for 'CN=web' has none of the names in raft.tls.allowed_names");
+    }
+
+    @Test
+    void when_theOwnNameIsNotAllowed_then_theCheckFailsAndTheStartWarns() throws Exception {
+        NodeConfig.Tls config = allowing(authority, "other");
+        String reason = "its certificate for 'CN=old' has none of the names in raft.tls.allowed_names";
+        TlsException refused = assertThrows(TlsException.class, () -> TlsFiles.check("raft.tls", config));
+        assertEquals("raft.tls: others would refuse " + certificate + ": " + reason, refused.getMessage());
+        TlsFiles.open("raft.tls", config);
+        assertEquals(List.of("WARN raft.tls needs another certificate: others would refuse tls.crt: " + reason), logged());
+    }
+
+    private NodeConfig.Tls allowing(CertificateAuthority known, String... names) throws Exception {
+        Path authorities = folder.resolve("ca.crt");
+        known.own().write(authorities, folder.resolve("ca.key"));
+        return new NodeConfig.Tls(certificate, key, authorities, false, List.of(names));
     }
 }
