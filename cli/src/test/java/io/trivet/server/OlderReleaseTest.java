@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -9, and a backup. All three hold the same records at revision 188. {@code level-4.zip} has the data folder of a node of the second
  * release, which has booked an order once. {@code level-6.zip} has that of a node of 0.4.0, which has answered each of
  * {@code repeated-requests.txt}. {@code level-5.zip} and {@code level-7.zip} have those of 0.3.0 and 0.5.0 after a kill -9, with a
- * snapshot, a booked order and a lease.
+ * snapshot, a booked order and a lease. {@code level-8.zip} has that of 0.6.0 after a kill -9, with a booked order, a lease, a lock and a
+ * long value in its snapshot. Its last entries, in the log alone, delete a key and replace the long value.
  */
 class OlderReleaseTest {
     private static final long REVISION = 188;
@@ -130,20 +131,44 @@ class OlderReleaseTest {
             assertEquals(
                     "value 8", node.send("GET", "/v1/kv/key2?revision=10", null).body());
             assertIsBookedOnce(node);
-            String lease = node.send("GET", "/v1/kv/worker", null)
-                    .headers()
-                    .firstValue("Kv-Lease")
-                    .orElseThrow();
-            assertEquals(
-                    200,
-                    node.send("POST", "/v1/leases/" + lease + "/keepalive", null)
-                            .statusCode());
+            assertLeaseLasts(node);
         }
         try (Store store = Store.open(folder.resolve("killed/store"), clusterId, SMALL)) {
             assertEquals(34, store.revision());
             assertEquals(4, store.keys());
             store.view(StoreView::audit);
         }
+    }
+
+    @Test
+    void when_aKilledNodeWithLongValuesAndALockIsUpgraded_then_nothingIsMissing() throws Exception {
+        TestNode.deleteTree(folder.resolve("killed"));
+        unpack("/level-8.zip");
+        try (TestNode node = new TestNode(folder.resolve("config"), identity("killed", "sixth-release"))) {
+            node.awaitReady();
+            node.awaitLevel(Level.NEWEST);
+            assertEquals("new".repeat(2_000), node.send("GET", "/v1/kv/long", null).body());
+            assertEquals("old".repeat(2_000), node.send("GET", "/v1/kv/long?revision=2", null).body());
+            assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
+            assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
+            assertIsBookedOnce(node);
+            assertLeaseLasts(node);
+            assertEquals(409, node.send("POST", "/v1/locks/job", "{\"ttl\": \"1m\"}").statusCode());
+            assertEquals(200, node.send("PUT", "/v1/locks/job?token=4", null).statusCode());
+        }
+        try (Store store = Store.open(folder.resolve("killed/store"), "sixth-release", SMALL)) {
+            assertEquals(37, store.revision());
+            assertEquals(6, store.keys());
+            store.view(StoreView::audit);
+        }
+    }
+
+    private static void assertLeaseLasts(TestNode node) {
+        String lease = node.send("GET", "/v1/kv/worker", null)
+                .headers()
+                .firstValue("Kv-Lease")
+                .orElseThrow();
+        assertEquals(200, node.send("POST", "/v1/leases/" + lease + "/keepalive", null).statusCode());
     }
 
     private static void assertIsBookedOnce(TestNode node) {
