@@ -9,6 +9,7 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Meta;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,10 +27,14 @@ public record Incarnation(Membership members, long revision) {
     /** Extracts a backup beside itself, and thereby verifies its digests. */
     static Incarnation read(Path backup) throws BackupException {
         try (PartFile part = FolderTarget.newPart(Disk.parent(backup))) {
-            long revision = BackupFile.extract(backup, part.work(), bytes -> {}).manifest().revision();
-            try (Database store = Database.openToRead(part.work(), StoppedNode.STORE)) {
-                return new Incarnation(Meta.membership(store), revision);
+            Disk.makeFolders(part.work()); // closed to other users
+            Path extracted = part.work().resolve("store");
+            BackupFile file = BackupFile.extract(backup, extracted, bytes -> {});
+            try (Database store = Database.openToRead(extracted, StoppedNode.STORE)) {
+                return new Incarnation(Meta.membership(store), file.manifest().revision());
             }
+        } catch (IOException e) {
+            throw new BackupException(Kind.DISK, "cannot extract " + backup + ": " + Disk.reason(e), e);
         } catch (StoreException e) {
             throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
         }

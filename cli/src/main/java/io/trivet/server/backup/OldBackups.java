@@ -91,12 +91,13 @@ public final class OldBackups {
         try {
             long revision = TrivetBackup.inspect(file).revision();
             if (revision > saved.incarnation().revision()) {
-                return "its revision " + revision + " is higher than that of the new backup, so the cluster may have lost data";
+                return "its revision " + revision
+                        + " is higher than that of the new backup, so the cluster may have lost data";
             }
             Incarnation old = incarnation(file);
             if (!old.isKnown() || !saved.incarnation().isKnown()) {
-                return "it may be of another incarnation of the cluster, as " + (old.isKnown() ? "the new backup" : "it")
-                        + " lists no members";
+                return "it may be of another incarnation of the cluster, as "
+                        + (old.isKnown() ? "the new backup" : "it") + " lists no members";
             }
             return saved.incarnation().continues(old) || continues(newer, old)
                     ? null
