@@ -147,13 +147,17 @@ class OlderReleaseTest {
         try (TestNode node = new TestNode(folder.resolve("config"), identity("killed", "sixth-release"))) {
             node.awaitReady();
             node.awaitLevel(Level.NEWEST);
-            assertEquals("new".repeat(2_000), node.send("GET", "/v1/kv/long", null).body());
-            assertEquals("old".repeat(2_000), node.send("GET", "/v1/kv/long?revision=2", null).body());
+            assertEquals(
+                    "new".repeat(2_000), node.send("GET", "/v1/kv/long", null).body());
+            assertEquals(
+                    "old".repeat(2_000),
+                    node.send("GET", "/v1/kv/long?revision=2", null).body());
             assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
             assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
             assertIsBookedOnce(node);
             assertLeaseLasts(node);
-            assertEquals(409, node.send("POST", "/v1/locks/job", "{\"ttl\": \"1m\"}").statusCode());
+            assertEquals(
+                    409, node.send("POST", "/v1/locks/job", "{\"ttl\": \"1m\"}").statusCode());
             assertEquals(200, node.send("PUT", "/v1/locks/job?token=4", null).statusCode());
         }
         try (Store store = Store.open(folder.resolve("killed/store"), "sixth-release", SMALL)) {
@@ -168,7 +172,9 @@ class OlderReleaseTest {
                 .headers()
                 .firstValue("Kv-Lease")
                 .orElseThrow();
-        assertEquals(200, node.send("POST", "/v1/leases/" + lease + "/keepalive", null).statusCode());
+        assertEquals(
+                200,
+                node.send("POST", "/v1/leases/" + lease + "/keepalive", null).statusCode());
     }
 
     private static void assertIsBookedOnce(TestNode node) {

@@ -153,7 +153,7 @@ public final class ConfigLoader {
                         Settings.HTTP_KEY,
                         Settings.CLIENT_CA,
                         Settings.HTTP_TLS_OPTIONAL,
- List.of()));
+                        List.of()));
     }
 
     private static Address listen(Values values, Setting<Address> setting, Address reachedAt) {
@@ -179,7 +179,7 @@ public final class ConfigLoader {
                         Settings.RAFT_KEY,
                         Settings.RAFT_CA,
                         Settings.RAFT_TLS_OPTIONAL,
- values.require(Settings.RAFT_ALLOWED_NAMES)));
+                        values.require(Settings.RAFT_ALLOWED_NAMES)));
     }
 
     private static @Nullable Tls tls(
@@ -188,7 +188,7 @@ public final class ConfigLoader {
             Setting<Path> key,
             Setting<Path> authorities,
             Setting<Boolean> optional,
- List<String> allowedNames) {
+            List<String> allowedNames) {
         if (values.require(certificate).equals(ValueType.NONE)) {
             return null;
         }
@@ -198,7 +198,7 @@ public final class ConfigLoader {
                 values.require(key),
                 trusted.equals(ValueType.NONE) ? null : trusted,
                 values.require(optional),
- allowedNames);
+                allowedNames);
     }
 
     private static Auth auth(Values values) {

@@ -52,7 +52,7 @@ final class Samples {
         boolean isPath = path.equals("data_dir")
                 || path.equals("audit.file")
                 || path.endsWith("_file")
-                || (path.contains(".tls.") && !path.endsWith(".optional"));
+                || (path.contains(".tls.") && !path.endsWith(".optional") && !path.endsWith("_names"));
         return isPath ? " " : "?!";
     }
 

@@ -114,7 +114,12 @@ class SettingsTest {
                         Duration.ofSeconds(4),
                         20,
                         true,
-                        new Tls(Path.of("tls/raft.crt"), Path.of("tls/raft.key"), Path.of("tls/ca.crt"), true, List.of("one", "two.example.org"))),
+                        new Tls(
+                                Path.of("tls/raft.crt"),
+                                Path.of("tls/raft.key"),
+                                Path.of("tls/ca.crt"),
+                                true,
+                                List.of("one", "two.example.org"))),
                 new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false),
                 new Limits(
                         1024,

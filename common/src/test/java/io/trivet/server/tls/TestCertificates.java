@@ -10,14 +10,13 @@ public final class TestCertificates {
 
     /** @param uses {@code both}, {@code client}, {@code any} for anyExtendedKeyUsage, or {@code absent} for no such extension */
     public static Credential issue(CertificateAuthority authority, String name, String host, String uses) {
-        List<String> identifiers =
-                switch (uses) {
-                    case "both" -> List.of(CertificateAuthority.FOR_SERVERS, CertificateAuthority.FOR_CLIENTS);
-                    case "client" -> List.of(CertificateAuthority.FOR_CLIENTS);
-                    case "any" -> List.of("2.5.29.37.0");
-                    case "absent" -> List.of();
-                    default -> throw new IllegalArgumentException(uses);
-                };
+        List<String> identifiers = switch (uses) {
+            case "both" -> List.of(CertificateAuthority.FOR_SERVERS, CertificateAuthority.FOR_CLIENTS);
+            case "client" -> List.of(CertificateAuthority.FOR_CLIENTS);
+            case "any" -> List.of("2.5.29.37.0");
+            case "absent" -> List.of();
+            default -> throw new IllegalArgumentException(uses);
+        };
         return authority.issue(name, List.of(host), Duration.ofDays(1), identifiers);
     }
 }

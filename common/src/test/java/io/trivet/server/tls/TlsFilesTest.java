@@ -179,7 +179,8 @@ class TlsFilesTest {
         TlsException refused = assertThrows(TlsException.class, () -> TlsFiles.check("raft.tls", config));
         assertEquals("raft.tls: others would refuse " + certificate + ": " + reason, refused.getMessage());
         TlsFiles.open("raft.tls", config);
-        assertEquals(List.of("WARN raft.tls needs another certificate: others would refuse tls.crt: " + reason), logged());
+        assertEquals(
+                List.of("WARN raft.tls needs another certificate: others would refuse tls.crt: " + reason), logged());
     }
 
     private NodeConfig.Tls allowing(CertificateAuthority known, String... names) throws Exception {

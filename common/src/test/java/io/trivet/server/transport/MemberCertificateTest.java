@@ -51,8 +51,8 @@ class MemberCertificateTest {
                 server;
                 IoThreads threads = IoThreads.start("test-io", 1);
                 PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, client)) {
-            Listener listener =
-                    Listener.start(SystemScheduler.INSTANCE, threads, "127.0.0.1", port, server, () -> (message, to) -> {
+            Listener listener = Listener.start(
+                    SystemScheduler.INSTANCE, threads, "127.0.0.1", port, server, () -> (message, to) -> {
                         requests.incrementAndGet();
                         to.accept(message);
                     });
@@ -76,7 +76,8 @@ class MemberCertificateTest {
                 (response, failure) -> outcome.complete(failure == null ? response : failure));
         return outcome.get() instanceof Message
                 ? ANSWERED
-                : String.valueOf(assertInstanceOf(UnsentException.class, outcome.get()).getMessage());
+                : String.valueOf(
+                        assertInstanceOf(UnsentException.class, outcome.get()).getMessage());
     }
 
     @ParameterizedTest
