@@ -35,6 +35,7 @@ public final class StoppedNode implements Source {
     private final Path dataDir;
     private final Path work;
     private final String version;
+    private final boolean salvages;
 
     /**
      * @param work a folder for the copy; it is created here, and deleted at the end. Best on the data folder's file
@@ -42,6 +43,12 @@ public final class StoppedNode implements Source {
      * @param version of this software, written into the backup
      */
     public StoppedNode(Path dataDir, Path work, String version) {
+        this(dataDir, work, version, false);
+    }
+
+    /** @param salvages whether a corrupt or missing log is read as far as it can be; otherwise it is refused */
+    public StoppedNode(Path dataDir, Path work, String version, boolean salvages) {
+        this.salvages = salvages;
         this.dataDir = dataDir;
         this.work = work;
         this.version = version;
@@ -109,7 +116,13 @@ public final class StoppedNode implements Source {
         }
         try (Store store =
                 Store.open(work.resolve(STORE_NAME), folder.identity().clusterId(), STORE)) {
-            OfflineLog.replay(folder.raft().resolve("log"), folder.raft().resolve("snapshot"), store);
+            Path log = folder.raft().resolve("log");
+            Path snapshots = folder.raft().resolve("snapshot");
+            if (salvages) {
+                OfflineLog.salvage(log, snapshots, store);
+            } else {
+                OfflineLog.replay(log, snapshots, store);
+            }
             return use.apply(store);
         } catch (IOException | StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);

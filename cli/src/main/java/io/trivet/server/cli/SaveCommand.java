@@ -77,6 +77,12 @@ final class SaveCommand implements Callable<Integer> {
     private @Nullable Path dataDir;
 
     @Option(
+            names = "--salvage",
+            description =
+                    "with --data-dir, reads a corrupt log as far as it can; the backup may lack acknowledged writes")
+    private boolean salvages;
+
+    @Option(
             names = "--stale",
             description = "saves a node's local state, even without a quorum, and prints how stale it may be")
     private boolean isStale;
@@ -186,6 +192,8 @@ final class SaveCommand implements Callable<Integer> {
     private void checkOptions() {
         if (dataDir != null && endpoints.areGiven()) {
             throw wrong("--data-dir goes neither with --endpoint nor with --config");
+        } else if (salvages && dataDir == null) {
+            throw wrong("--salvage needs --data-dir");
         } else if (isStale && (keep != null || dataDir != null)) {
             throw wrong("--stale goes neither with --keep nor with --data-dir");
         } else if (keep != null && (force || dataDir != null)) {
@@ -254,7 +262,7 @@ final class SaveCommand implements Callable<Integer> {
     private Saved fromFolder(Target target, Path folder) throws BackupException {
         Path absolute = file.toAbsolutePath().normalize();
         Path work = absolute.resolveSibling(absolute.getFileName() + ".trivet-work");
-        return save(target, new StoppedNode(folder, work, Version.current()));
+        return save(target, new StoppedNode(folder, work, Version.current(), salvages));
     }
 
     private Saved save(Target target, Source source) throws BackupException {

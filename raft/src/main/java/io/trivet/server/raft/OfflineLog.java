@@ -3,6 +3,8 @@ package io.trivet.server.raft;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.log.RecordSource;
+import io.trivet.server.log.SalvagedLog;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.JRaftLogStorage;
@@ -43,6 +45,21 @@ public final class OfflineLog {
         }
         try (SegmentedLog records = SegmentedLog.forReading(log)) {
             replay(records, covered, records.lastIndex(), store);
+        }
+    }
+
+    /**
+     * The same for a log that may be corrupt or missing. It stops before the first entry that cannot be read, so acknowledged writes may be
+     * left out.
+     */
+    public static void salvage(Path log, Path snapshots, Store store) throws IOException {
+        long covered = Math.max(loadSnapshot(snapshots, store), store.appliedIndex());
+        try (SalvagedLog records = SalvagedLog.open(log)) {
+            long last = covered;
+            while (records.read(last + 1) != null) {
+                last++;
+            }
+            apply(records, covered + 1, last, store);
         }
     }
 
@@ -97,9 +114,13 @@ public final class OfflineLog {
                     + "; what was between them is lost");
         }
         LostTime.restore(log, store); // the store may be a snapshot now
+        apply(log, Math.max(first, store.appliedIndex() + 1), last, store);
+    }
+
+    private static void apply(RecordSource log, long first, long last, Store store) throws IOException {
         List<Entry> batch = new ArrayList<>();
         int bytes = 0;
-        for (long index = Math.max(first, store.appliedIndex() + 1); index <= last; index++) {
+        for (long index = first; index <= last; index++) {
             LogEntry entry = JRaftLogStorage.decode(log.read(index));
             if (entry == null || entry.isCorrupted()) {
                 throw new IOException("the raft log is damaged at index " + index);
