@@ -303,6 +303,8 @@ public final class Node implements AutoCloseable {
             Position position = repair.run();
             folder.prepareRaft();
             return position;
+        } catch (RemovedException e) {
+            throw new StartupException(ExitCode.REMOVED, String.valueOf(e.getMessage()), e);
         } catch (NotRepairedException e) {
             throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
         } catch (DataFolderException e) {

@@ -153,6 +153,14 @@ abstract class ChangingCluster {
         Files.move(crashed, folder.resolve(id));
     }
 
+    /** Flips a bit in the first record of a stopped node's log, which only another member can replace. */
+    void corruptLog(String id) throws IOException {
+        Path file = folder.resolve(id).resolve("raft/log/0000000001.segment");
+        byte[] log = Files.readAllBytes(file);
+        log[40] ^= 1;
+        Files.write(file, log);
+    }
+
     /** Adds an observer, starts it, and waits until it serves. */
     void startObserver(String id, String... voters) throws Exception {
         await(() ->

@@ -184,7 +184,7 @@ class RestartTest {
         Files.createDirectories(raft.resolve("log"));
         assertRefused(node, ExitCode.DATA_FOLDER, "lost its raft log");
         Files.delete(vote);
-        assertRefused(node, ExitCode.STORAGE, "forgotten its vote");
+        assertRefused(node, ExitCode.DATA_FOLDER, "lost entries");
         TestNode.deleteTree(raft);
         assertRefused(node, ExitCode.DATA_FOLDER, "lost its raft log");
     }
@@ -203,7 +203,7 @@ class RestartTest {
         node.close();
         TestNode.deleteTree(log);
         Files.move(older, log);
-        assertRefused(node, ExitCode.STORAGE, "lost entries");
+        assertRefused(node, ExitCode.DATA_FOLDER, "lost entries");
     }
 
     @Test

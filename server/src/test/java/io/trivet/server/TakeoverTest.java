@@ -181,6 +181,71 @@ class TakeoverTest extends ChangingCluster {
         assertTrue(removed("b1").contains("consists of b2."));
     }
 
+    @Test
+    @Tag("gate")
+    void when_aDamagedNodeIsLeftOut_then_itExitsAtEachStart() throws Exception {
+        startSites(List.of("a1"), List.of("b1"));
+        write("a1", "k", "v");
+        stop("a1");
+        takenOver("b1", "a1");
+        awaitVoters("b1");
+        corruptLog("a1");
+
+        for (int start = 0; start < 2; start++) {
+            start("a1", "a1");
+            assertTrue(removed("a1").contains("consists of b1."));
+            stop("a1");
+        }
+    }
+
+    /** The drill's node is still in its configuration, and no member runs that could object. */
+    @Test
+    @Tag("gate")
+    void when_aRemovedNodeHasTakenOver_then_aDamagedMemberWaitsForItsOwnCluster() throws Exception {
+        startSites(List.of("a1", "a2"), List.of("b1"));
+        stop("b1");
+        assertRemoved("a1", "b1");
+        write("a2", "k", "v");
+        stopAll();
+        start("b1", "a1", "a2", "b1");
+        takenOver("b1", "a1", "a2");
+        corruptLog("a1");
+
+        start("a1", "a1", "a2", "b1");
+        await(() -> readyz("a1").text().contains("and waits for"));
+        start("a2", "a1", "a2");
+        awaitReady("a1");
+        assertEquals("v", read("a1", "k"));
+    }
+
+    @Test
+    @Tag("gate")
+    void when_aDamagedNodeHasMissedItsOwnTakeover_then_itAsksToBeReplaced() throws Exception {
+        startSites(List.of("a1"), List.of("b1", "b2"));
+        write("a1", "k", "v");
+        await(() -> read("b2", "k").equals("v"));
+        stopAll();
+        decide("b1", Long.MAX_VALUE, "b1", "b2");
+        corruptLog("b2");
+        start("b1", "a1", "b1");
+
+        assertTrue(refusal("b2", "a1", "b2").contains("member replace b2"));
+    }
+
+    @Test
+    @Tag("gate")
+    void when_theSourceLosesWritesRightAfterItsDecision_then_itStaysDown() throws Exception {
+        startSites(List.of("a1"), List.of("b1"));
+        write("a1", "k", "the last value");
+        await(() -> read("b1", "k").equals("the last value"));
+        crash("b1");
+        stop("a1");
+        decide("b1", Long.MAX_VALUE, "b1");
+        TestNode.cutLogAt(folder.resolve("b1"), "the last value");
+
+        assertTrue(refusal("b1", "a1", "b1").contains("--bump-revision"));
+    }
+
     /** Its own log is empty, and its configuration does not have the source as a voter. */
     @Test
     @Tag("gate")

@@ -13,10 +13,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -103,8 +106,13 @@ final class TestNode implements AutoCloseable {
 
     /** Copies the files of a node that runs, all as of one moment: a snapshot may come or go meanwhile. */
     static void copyAsCrashed(Path live, Path copy) throws IOException {
+        Path applied = Path.of("raft/meta/applied"); // it must not be ahead of the log's copy
+        byte[] before = Files.exists(live.resolve(applied)) ? Files.readAllBytes(live.resolve(applied)) : new byte[0];
         while (!tryCopy(live, copy)) {
             deleteTree(copy);
+        }
+        if (Files.exists(copy.resolve(applied))) {
+            Files.write(copy.resolve(applied), before);
         }
     }
 
@@ -130,6 +138,19 @@ final class TestNode implements AutoCloseable {
         try (Stream<Path> tree = Files.walk(root)) {
             return tree.toList();
         }
+    }
+
+    /** Zeroes a stopped node's short log from the record with a text on. No checksum shows that. */
+    static void cutLogAt(Path data, String text) throws IOException {
+        Path file = data.resolve("raft/log/0000000001.segment");
+        byte[] log = Files.readAllBytes(file);
+        int found = new String(log, StandardCharsets.ISO_8859_1).indexOf(text);
+        int record = 0;
+        for (int next = 0; next <= found; next += 28 + ((ByteBuffer.wrap(log).getInt(next + 12) + 3) & ~3)) {
+            record = next; // its header has 28 bytes, and gives the length of its padded data
+        }
+        Arrays.fill(log, record, log.length, (byte) 0);
+        Files.write(file, log);
     }
 
     static void deleteTree(Path root) throws IOException {

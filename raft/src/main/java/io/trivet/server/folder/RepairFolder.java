@@ -88,9 +88,10 @@ public final class RepairFolder {
      * Deletes something to make space: what earlier repairs have moved aside, except the last one; then the store and the snapshots. The log
      * and the vote always stay.
      *
+     * @param keepsSnapshots whether the new directory shares their files, so that nothing would be gained
      * @return what was deleted; null when nothing is left
      */
-    public @Nullable Path makeSpace() throws IOException {
+    public @Nullable Path makeSpace(boolean keepsSnapshots) throws IOException {
         List<Path> candidates = new ArrayList<>(RepairHistory.read(folder.raft()).stream()
                 .filter(repair -> !repair.aside().isEmpty())
                 .map(this::aside)
@@ -100,7 +101,7 @@ public final class RepairFolder {
         }
         FolderContent.of(folder.root()).stream().filter(this::isOfStore).forEach(candidates::add);
         Path snapshots = folder.raft().resolve("snapshot");
-        for (Path snapshot : Disk.exists(snapshots) ? Disk.list(snapshots) : List.<Path>of()) {
+        for (Path snapshot : !keepsSnapshots && Disk.exists(snapshots) ? Disk.list(snapshots) : List.<Path>of()) {
             candidates.add(snapshot.resolve("store")); // its name still says how far the node had come
         }
         for (Path candidate : candidates) {

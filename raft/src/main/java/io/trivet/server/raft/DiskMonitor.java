@@ -7,6 +7,7 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *   <li>when its log has not synced for an election timeout what a quorum has,
  *   <li>when its store has been in one call for two election timeouts, and another voter has applied more,
  *   <li>when its syncs have been slow for five seconds, and those of a quorum are ten times as fast,
- *   <li>when its data is damaged. Such a node exits as soon as the others are a quorum without it: its repair may take long, or fail.
+ *   <li>when its data is damaged. Such a node exits once the others commit entries without it: its repair may take long, or fail.
  * </ul>
  *
  * <p>Has a thread of its own, which never waits for the disk.
@@ -42,6 +43,12 @@ final class DiskMonitor {
     private static final long SLOW_FOR_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long BETWEEN_SLOW_HANDOVERS_NANOS =
             Duration.ofMinutes(1).toNanos();
+
+    /**
+     * For so long the others must be a quorum before a damaged node exits. One of them may have decided to exit just before, on a response
+     * that was half a second old, and it responds for another half.
+     */
+    private static final long DISPENSABLE_FOR_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The cluster, as far as this class needs it. Nothing blocks. */
     interface Cluster {
@@ -67,12 +74,19 @@ final class DiskMonitor {
      * How the voters do.
      *
      * @param own this node
-     * @param sound the other voters that answer, and whose disks work
+     * @param sound the other voters that can acknowledge entries, and are not damaged
      * @param answering how many other voters answer
-     * @param waiting how many of these are damaged too, and exit only after this node, as their ids are greater
+     * @param waiting those that can acknowledge entries and are damaged too; they exit only after this node, as their ids are greater
      * @param quorum how many voters make one
      */
-    record Voters(MemberStatus own, List<MemberView> sound, int answering, int waiting, int quorum) {}
+    record Voters(MemberStatus own, List<MemberView> sound, int answering, List<MemberView> waiting, int quorum) {}
+
+    /**
+     * Since when the others have been a quorum without this node.
+     *
+     * @param committedIndex this node's at that time; they show that they acknowledge entries by reaching it
+     */
+    private record Dispensable(long since, long committedIndex) {}
 
     private final Scheduler scheduler;
     private final Cluster cluster;
@@ -88,6 +102,8 @@ final class DiskMonitor {
     private long syncedAt;
     private long slowHandoverAt;
     private boolean hangs;
+    private @Nullable Dispensable dispensable;
+    private boolean hasLoggedStay;
 
     /**
      * @param patience the election timeout
@@ -146,7 +162,7 @@ final class DiskMonitor {
         } else if (isStoreStuck() && cluster.isLeader()) {
             cluster.ask().thenAcceptAsync(this::leaveStuck, thread);
         } else if (damage != null) {
-            cluster.ask().thenAcceptAsync(voters -> leaveDamaged(voters, damage), thread);
+            cluster.ask().thenAcceptAsync(voters -> leaveDamaged(voters, now, damage), thread);
         } else if (isSlow(now) && cluster.isLeader()) {
             cluster.ask().thenAcceptAsync(this::leaveSlow, thread);
         } else {
@@ -173,18 +189,44 @@ final class DiskMonitor {
         }
     }
 
-    private void leaveDamaged(Voters voters, Damage damage) {
+    private void leaveDamaged(Voters voters, long askedAt, Damage damage) {
+        boolean getsHelp = repairs
+                && voters.sound().stream().anyMatch(voter -> voter.status().integrity() != null);
+        List<MemberView> staying = new ArrayList<>(voters.sound());
+        if (getsHelp) {
+            staying.addAll(voters.waiting());
+        }
+        boolean mayExit = isDispensable(staying, voters, askedAt);
         MemberView best = best(voters.sound());
         if (best != null && cluster.isLeader()) {
             cluster.handOver(best, patience);
-        } else if (repairs
-                && voters.sound().size() + voters.waiting() >= voters.quorum()
-                && voters.sound().stream().anyMatch(voter -> voter.status().integrity() != null)) {
+        } else if (mayExit && getsHelp) {
             fatal.halt("this node's data is damaged; start it again, and it repairs itself: " + damage.detail(), null);
-        } else if (voters.sound().size() >= voters.quorum()) {
-            String obstacle = repairs ? "no member with 0.6.0 can help" : "storage.repair is off";
-            fatal.halt("this node's data is damaged, and " + obstacle + ", so replace it: " + damage.detail(), null);
+        } else if (mayExit) {
+            String cure = repairs
+                    ? "no member with 0.6.0 can help, so replace it"
+                    : "storage.repair is off, so turn it on or replace the node";
+            fatal.halt("this node's data is damaged, and " + cure + ": " + damage.detail(), null);
+        } else if (dispensable == null && !hasLoggedStay) {
+            hasLoggedStay = true;
+            LOG.warn("this node runs on with damaged data, as the others are no quorum without it; see docs/repair.md");
         }
+    }
+
+    /** Must be called with each response, as the others have to be a quorum in all of them. */
+    private boolean isDispensable(List<MemberView> staying, Voters voters, long askedAt) {
+        if (staying.size() < voters.quorum()) {
+            dispensable = null;
+            return false;
+        } else if (dispensable == null) {
+            dispensable = new Dispensable(scheduler.nanoTime(), voters.own().committedIndex());
+        }
+        long index = dispensable.committedIndex();
+        return askedAt - dispensable.since() >= DISPENSABLE_FOR_NANOS
+                && staying.stream()
+                                .filter(voter -> voter.status().hasCaughtUpTo(index))
+                                .count()
+                        >= voters.quorum();
     }
 
     /** A median that has not changed for lack of writes says nothing of the disk as it is now. */

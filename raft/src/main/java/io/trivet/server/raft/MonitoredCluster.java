@@ -5,7 +5,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Integrity;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.RaftStorage;
 import java.time.Duration;
@@ -48,22 +48,26 @@ final class MonitoredCluster implements DiskMonitor.Cluster {
             List<MemberView> voters = status.members().stream()
                     .filter(view -> admin.hasVote(view.member()))
                     .toList();
-            List<MemberView> answering = voters.stream()
-                    .filter(view -> !view.member().id().equals(context.self()))
-                    .filter(view -> view.status().role() == Role.FOLLOWER
-                            || view.status().role() == Role.LEADER)
-                    .toList();
-            List<MemberView> sound = answering.stream()
-                    .filter(view -> view.status().fault().isEmpty())
-                    .toList();
-            int waiting = (int) answering.stream().filter(this::exitsLater).count();
-            return new DiskMonitor.Voters(admin.own(), sound, answering.size(), waiting, voters.size() / 2 + 1);
+            return voters(context.self(), admin.own(), voters);
         });
     }
 
-    private boolean exitsLater(MemberView voter) {
-        Integrity integrity = voter.status().integrity();
-        return integrity != null && integrity.isDamaged() && voter.member().id().compareTo(context.self()) > 0;
+    /** @param all the voters, this node too if it is one */
+    static DiskMonitor.Voters voters(String self, MemberStatus own, List<MemberView> all) {
+        List<MemberView> answering = all.stream()
+                .filter(view -> !view.member().id().equals(self))
+                .filter(view ->
+                        view.status().role() == Role.FOLLOWER || view.status().role() == Role.LEADER)
+                .toList();
+        List<MemberView> working = answering.stream()
+                .filter(view -> view.status().canAcknowledge())
+                .toList();
+        List<MemberView> sound =
+                working.stream().filter(view -> view.status().fault().isEmpty()).toList();
+        List<MemberView> waiting = working.stream()
+                .filter(view -> view.status().isDamaged() && view.member().id().compareTo(self) > 0)
+                .toList();
+        return new DiskMonitor.Voters(own, sound, answering.size(), waiting, all.size() / 2 + 1);
     }
 
     @Override

@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,8 +108,10 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
 
     /** The same for the requests of members that repair themselves. */
     void donate(Donor donor, Executor thread) {
-        Donor.KINDS.forEach(kind ->
-                handlers.put(kind, body -> CompletableFuture.supplyAsync(() -> donor.answer(kind, body), thread)));
+        Stream.of(PeerRequest.Kind.values())
+                .filter(PeerRequest.Kind::isOfRepair)
+                .forEach(kind -> handlers.put(
+                        kind, body -> CompletableFuture.supplyAsync(() -> donor.answer(kind, body), thread)));
     }
 
     @Override

@@ -189,6 +189,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         }
 
         RaftService start(Position position, Consumer<String> waiting) throws InterruptedException {
+            position.requireReaches(store.appliedIndex());
             recoverStore();
             LogFork.complete(folder, store);
             network.listen();
@@ -289,6 +290,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                 leaveRaft.run();
                 network.isolate();
             };
+            network.giveDataTo(context::mayHaveData);
             ReplicaCheck check = sound.start(context, admin, isolate, fatal, metrics);
             DivergenceCheck divergence =
                     new Divergence(jraft, storage, appliedFile, store, folder, leaveRaft, fatal).check();

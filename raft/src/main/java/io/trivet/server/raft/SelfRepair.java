@@ -16,9 +16,11 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.repair.Inspection;
+import io.trivet.server.raft.repair.KnownMembers;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.repair.Rebuild;
 import io.trivet.server.raft.repair.SecondCopies;
+import io.trivet.server.raft.takeover.Standing;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.disk.Shortage;
@@ -82,16 +84,22 @@ public final class SelfRepair {
      * It is left to the start and the scrub to refuse that.
      *
      * @throws IOException when the disk fails
+     * @throws io.trivet.server.raft.membership.RemovedException when it was removed, or a takeover has left it out
      */
     public Position run() throws IOException, InterruptedException, NotRepairedException {
         new RepairFolder(folder).recover();
+        Standing.requireIncluded(folder);
         Inspection inspection = inspect();
         List<Damage> damages = new ArrayList<>(folder.damage().read());
         damages.addAll(inspection.found());
+        for (Damage damage : damages) {
+            if (!damage.kind().isOfFile() && folder.identity().formation() != null) {
+                requireRepairable(damage);
+            }
+        }
         if (damages.isEmpty() || folder.identity().state() != NodeIdentity.State.MEMBER) {
             return inspection.position();
         } else if (!config.storage().repairs()) {
-            requireOnlyFiles(damages);
             LOG.warn("{}", repairIsOff(damages.get(0)));
             return inspection.position();
         }
@@ -100,9 +108,7 @@ public final class SelfRepair {
         LOG.warn("{} repairs itself: {}", config.nodeId(), damages.get(0).detail());
         Repair repair = SecondCopies.repair(folder, damages);
         repair = repair == null ? rebuild(damages) : repair;
-        if (repair == null) {
-            goOnAlone(damages);
-        } else {
+        if (repair != null) {
             LOG.warn(
                     "{} has repaired itself, {} s after it found the damage: it {}{}",
                     config.nodeId(),
@@ -115,30 +121,30 @@ public final class SelfRepair {
         return inspect().position();
     }
 
-    /** Only its own files tell the only node that it has forgotten something. Each start sees that, until the operator puts them right. */
-    private void goOnAlone(List<Damage> damages) throws IOException, NotRepairedException {
-        for (Damage damage : damages) {
-            if (damage.kind() == Damage.Kind.OUTVOTED) {
-                throw new NotRepairedException(damage.detail() + ". " + config.nodeId()
-                        + " cannot repair itself without another member; see docs/repair.md");
-            }
-        }
-        if (damages.stream().anyMatch(damage -> damage.kind() == Damage.Kind.FORGOTTEN)) {
-            folder.damage().delete(folder.damage().read());
-        }
-    }
-
     /** No node starts without it: nothing else sees that the log has lost entries. */
     private Inspection inspect() throws IOException {
         return Shortage.outlast(() -> Inspection.of(folder));
     }
 
-    private void requireOnlyFiles(List<Damage> damages) throws NotRepairedException {
-        for (Damage damage : damages) {
-            if (!damage.kind().isOfFile()) {
-                throw new NotRepairedException(repairIsOff(damage));
-            }
+    /** No checksum shows such damage, so the node would pass for intact. A refused start leaves the proof as it is, for the next one. */
+    private void requireRepairable(Damage damage) throws NotRepairedException {
+        if (isAlone()) {
+            throw new NotRepairedException(damage.detail() + ". " + config.nodeId()
+                    + " cannot repair itself without another member, and stays down. To go on, " + salvage());
+        } else if (folder.identity().state() == NodeIdentity.State.TAKING_OVER) {
+            throw notDuringTakeover(damage);
+        } else if (!config.storage().repairs()) {
+            throw new NotRepairedException(repairIsOff(damage));
         }
+    }
+
+    private boolean isAlone() {
+        return KnownMembers.of(config, folder).all().isEmpty();
+    }
+
+    private NotRepairedException notDuringTakeover(Damage damage) {
+        return new NotRepairedException(damage.detail() + ". " + config.nodeId()
+                + " cannot repair itself in the middle of a takeover" + advice());
     }
 
     private String repairIsOff(Damage damage) {
@@ -160,20 +166,40 @@ public final class SelfRepair {
     }
 
     private String replacement() {
-        return "move " + folder.root() + " away, run bin/trivet member replace " + config.nodeId()
-                + " --wait 0 --endpoint ANOTHER_MEMBER, and start the node";
+        return isAlone()
+                ? salvage()
+                : "move " + folder.root() + " away, run bin/trivet member replace " + config.nodeId()
+                        + " --wait 0 --endpoint ANOTHER_MEMBER, and start the node";
+    }
+
+    /** No file tells how many revisions were lost, so a restore cannot check its default against them. */
+    private String salvage() {
+        return "save what is left with bin/trivet snapshot save FILE --salvage --data-dir " + folder.root()
+                + ", and restore that or a newer backup, as the node's user: bin/trivet restore FILE --config CONFIG"
+                + " --move-aside --bump-revision 1000000000 (docs/repair.md)";
     }
 
     /** Null when the node has no other member, and cannot repair itself alone. */
-    private @Nullable Repair rebuild(List<Damage> damages) throws IOException, InterruptedException {
+    private @Nullable Repair rebuild(List<Damage> damages)
+            throws IOException, InterruptedException, NotRepairedException {
+        KnownMembers known = KnownMembers.of(config, folder);
+        PeerService peers = new PeerService(config, folder);
+        try (MemberNetwork members = network.apply(peers)) {
+            Standing standing = new Standing(scheduler, folder, members.transport(), known.all(), known.ofLastRun());
+            standing.ask();
+            members.giveDataTo(instance -> !standing.wasRemoved(instance));
+            return rebuild(damages, peers, members, standing);
+        }
+    }
+
+    private @Nullable Repair rebuild(List<Damage> damages, PeerService peers, MemberNetwork members, Standing standing)
+            throws IOException, InterruptedException, NotRepairedException {
         String group = JRaftOptions.groupId(
                 config.clusterId(),
                 Objects.requireNonNull(folder.identity().formation()).id());
-        PeerService peers = new PeerService(config, folder);
         ExecutorService donations = scheduler.pool("trivet-donor", 1);
         tell(REPAIRS + ", and reads what is left of its data");
         try (TimerThread progress = scheduler.timer("trivet-repair");
-                MemberNetwork members = network.apply(peers);
                 Rebuild rebuild = new Rebuild(scheduler, config, folder, members.transport(), damages)) {
             members.transport().admitted(group);
             peers.admitted(group);
@@ -187,13 +213,14 @@ public final class SelfRepair {
                 Loading loading = rebuild.loading();
                 waiting.accept(loading.totalBytes() == 0 ? doing : doing + "; loading its data, " + loading);
             });
-            return repeat(rebuild);
+            return repeat(rebuild, standing, damages.get(0));
         } finally {
             donations.shutdown();
         }
     }
 
-    private @Nullable Repair repeat(Rebuild rebuild) throws IOException, InterruptedException {
+    private @Nullable Repair repeat(Rebuild rebuild, Standing standing, Damage damage)
+            throws IOException, InterruptedException, NotRepairedException {
         Set<String> logged = new HashSet<>();
         Duration pause = FIRST_PAUSE;
         Deadline patience = Deadline.after(PATIENCE, scheduler);
@@ -202,8 +229,8 @@ public final class SelfRepair {
             Repair repair = rebuild.step();
             if (repair != null) {
                 return repair;
-            } else if (rebuild.isAlone()) {
-                LOG.error("{} cannot repair itself without another member; see docs/repair.md", config.nodeId());
+            } else if (isAlone()) {
+                LOG.error("{} cannot repair itself without another member. To go on, {}", config.nodeId(), salvage());
                 rebuild.abandon();
                 return null;
             } else if (rebuild.waitsFor().isEmpty()) {
@@ -211,6 +238,10 @@ public final class SelfRepair {
                 patience = Deadline.after(PATIENCE, scheduler);
                 tell(REPAIRS);
             } else {
+                standing.ask();
+                if (standing.hasMissedTakeover()) {
+                    throw notDuringTakeover(damage);
+                }
                 tell(REPAIRS + ", and waits " + rebuild.waitsFor() + (patience.hasPassed() ? advice() : ""));
             }
             if (!doing.equals(REPAIRS) && logged.add(doing.replaceAll("[0-9]+ MiB", ""))) {
@@ -223,7 +254,8 @@ public final class SelfRepair {
 
     private String advice() {
         return ". Start all members. If the others have a leader, you may instead stop this node, " + replacement()
-                + ". If they cannot have one, stop this node and run bin/trivet takeover on another (docs/repair.md)";
+                + ". If they cannot have one, stop this node and run bin/trivet takeover on another."
+                + " If no other is intact, stop all nodes, " + salvage();
     }
 
     private void tell(String now) {

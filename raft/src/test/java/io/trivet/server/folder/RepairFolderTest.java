@@ -85,7 +85,7 @@ class RepairFolderTest {
         write("aside-20250102T030405Z/of-a-restore", "");
 
         List<Path> deleted = new ArrayList<>();
-        for (Path next; (next = repair.makeSpace()) != null; ) {
+        for (Path next; (next = repair.makeSpace(false)) != null; ) {
             deleted.add(root.relativize(next));
         }
 

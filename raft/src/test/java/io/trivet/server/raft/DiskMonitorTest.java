@@ -31,7 +31,6 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
             clock, this, health, (message, cause) -> done.add("exit"), Duration.ofSeconds(1), true, Runnable::run);
     private List<MemberView> followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
     private boolean leads = true;
-    private int waiting;
 
     private static MemberView follower(String id, long applied, Duration syncTime) {
         NodeConfig.Address address = NodeConfig.Address.parse(id + ":1");
@@ -39,22 +38,30 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     }
 
     private static MemberView donor(String id) {
+        return donor(id, 10, Loading.NONE, "");
+    }
+
+    private static MemberView damaged(String id) {
+        return donor(id, 10, Loading.NONE, "its data is damaged: a checksum differs");
+    }
+
+    private static MemberView donor(String id, long committed, Loading loading, String fault) {
         MemberStatus status = new MemberStatus(
                 Role.FOLLOWER,
                 1,
                 "a",
-                10,
-                10,
+                committed,
+                committed,
                 0,
                 "",
                 1,
                 1,
                 "",
-                Loading.NONE,
+                loading,
                 Map.of(),
-                "",
+                fault,
                 QUICK,
-                new Integrity(Integrity.Check.NONE, false, null));
+                new Integrity(Integrity.Check.NONE, !fault.isEmpty(), null));
         return new MemberView(follower(id, 10, QUICK).member(), false, status, 0);
     }
 
@@ -75,8 +82,12 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
 
     @Override
     public CompletableFuture<DiskMonitor.Voters> ask() {
-        return CompletableFuture.completedFuture(
-                new DiskMonitor.Voters(status(10, health.syncTime()), followers, followers.size(), waiting, 2));
+        List<MemberView> all = new ArrayList<>(followers);
+        all.add(follower("a", 10, QUICK));
+        while (all.size() < 3) {
+            all.add(new MemberView(follower("down", 0, QUICK).member(), false, MemberStatus.UNREACHABLE, 0));
+        }
+        return CompletableFuture.completedFuture(MonitoredCluster.voters("a", status(10, health.syncTime()), all));
     }
 
     @Override
@@ -157,20 +168,58 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
         assertEquals(List.of("to b"), done);
 
         followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
-        run(1, () -> {});
+        run(3, () -> {});
         assertEquals(List.of("to b", "exit"), done);
+    }
+
+    private void followWithDamage() {
+        leads = false;
+        health.damaged(new DamagedException("a checksum differs", null));
+    }
+
+    private void assertStaysBeside(MemberView... others) {
+        followers = List.of(others);
+        run(10, () -> {});
+        assertEquals(List.of(), done);
+    }
+
+    private void assertExitsBeside(MemberView... others) {
+        followers = List.of(others);
+        run(3, () -> {});
+        assertEquals(List.of("exit"), done);
     }
 
     @Test
     void when_theDataIsDamaged_then_theNodeRunsOnWhileTheQuorumNeedsIt() {
-        leads = false;
-        followers = List.of(donor("b"));
-        health.damaged(new DamagedException("a checksum differs", null));
-        run(10, () -> {});
-        assertEquals(List.of(), done);
+        followWithDamage();
+        assertStaysBeside(donor("b"));
+        assertStaysBeside(donor("b"), damaged("A"));
+        assertExitsBeside(donor("b"), damaged("c"));
+    }
 
-        waiting = 1;
+    @Test
+    void when_theThirdRespondsButCannotAcknowledge_then_theDamagedNodeRunsOn() {
+        followWithDamage();
+        assertStaysBeside(donor("b"), donor("c", 10, new Loading(0, 1), ""));
+        assertStaysBeside(donor("b"), donor("c", 10, Loading.NONE, "its disk hangs"));
+        assertStaysBeside(donor("b"), donor("c", 9, Loading.NONE, ""));
+        followers = List.of(donor("b"), donor("c"));
         run(1, () -> {});
         assertEquals(List.of("exit"), done);
+    }
+
+    @Test
+    void when_theOnlyOtherIntactVoterLoadsASnapshot_then_aDamagedLeaderDoesNotHandOverToIt() {
+        health.damaged(new DamagedException("a checksum differs", null));
+        assertStaysBeside(donor("b", 1, new Loading(0, 1), ""), damaged("c"));
+    }
+
+    /** It took this node for intact a moment ago, and responds for half a second after its decision. */
+    @Test
+    void when_anotherDamagedNodeIsJustExiting_then_thisOneRunsOn() {
+        followWithDamage();
+        followers = List.of(donor("b"), damaged("c"));
+        run(2, () -> {});
+        assertStaysBeside(donor("b"));
     }
 }

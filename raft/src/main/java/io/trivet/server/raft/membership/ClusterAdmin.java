@@ -190,14 +190,14 @@ public final class ClusterAdmin {
     }
 
     /**
-     * The voter that answers, has a sound disk, and has applied the most. JRaft would choose by the log alone, and while nothing is written
+     * The voter that can acknowledge entries, has a sound disk, and has applied the most. JRaft would choose by the log alone, and while nothing is written
      * a member that has stopped has as much as the others. It still does where no voter has answered in time.
      */
     static PeerId successor(ClusterStatus status) {
         return status.members().stream()
                 .filter(member -> member.status().role() == Role.FOLLOWER)
-                .max(Comparator.comparing(
-                                (MemberView member) -> member.status().fault().isEmpty())
+                .max(Comparator.comparing((MemberView member) -> member.status().canAcknowledge())
+                        .thenComparing(member -> member.status().fault().isEmpty())
                         .thenComparingLong(member -> member.status().appliedIndex()))
                 .map(member -> PeerIds.of(member.member().raft()))
                 .orElse(PeerId.ANY_PEER);

@@ -6,13 +6,9 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.PeerCodec;
-import io.trivet.server.raft.peer.PeerRequest;
-import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Membership;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
-    private static final byte[] NOTHING = {};
 
     private final Scheduler scheduler;
     private final String self;
@@ -78,33 +73,17 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
 
     @Override
     public MemberStatus statusOf(io.trivet.statemachine.command.Member member) {
-        return ask(Members.addressed(member), Deadline.after(TIMEOUT, scheduler))
+        return transport
+                .status(Members.addressed(member).raft(), Deadline.after(TIMEOUT, scheduler))
                 .join();
     }
 
     /** Measures the member when its own answer arrives, as the slowest answer may take half a second longer. */
     private CompletableFuture<MemberStatus> measure(Member member, Deadline deadline) {
-        return ask(member, deadline).thenApply(status -> {
+        return transport.status(member.raft(), deadline).thenApply(status -> {
             behind.answered(member.id(), status);
             return status;
         });
-    }
-
-    private CompletableFuture<MemberStatus> ask(Member member, Deadline deadline) {
-        return transport
-                .ask(member.raft(), PeerRequest.Kind.STATUS, NOTHING, deadline)
-                .thenApply(ClusterProbe::status)
-                .exceptionally(failure -> MemberStatus.UNREACHABLE);
-    }
-
-    private static MemberStatus status(PeerResponse response) {
-        try {
-            return response.result() == PeerResponse.Result.OK
-                    ? PeerCodec.decodeStatus(response.body())
-                    : MemberStatus.UNREACHABLE;
-        } catch (IOException e) {
-            return MemberStatus.UNREACHABLE;
-        }
     }
 
     static ClusterStatus combine(

@@ -9,7 +9,6 @@ import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerIds;
-import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -225,7 +224,7 @@ final class MemberChanges {
     }
 
     /**
-     * Refuses a change that would cost the cluster its quorum: a majority of the future voters must answer right now.
+     * Refuses a change that would cost the cluster its quorum: a quorum of the future voters must be able to acknowledge entries now.
      *
      * @param voting those that vote now and will still do so
      * @param added how many new voters there will be; they need not answer yet
@@ -233,13 +232,13 @@ final class MemberChanges {
     private CompletableFuture<Void> requireQuorum(Set<PeerId> voting, int added) {
         return probe.ask().thenAccept(status -> {
             long live = status.members().stream()
-                    .filter(view -> view.status().role() != Role.UNREACHABLE)
+                    .filter(view -> view.status().canAcknowledge())
                     .filter(view -> voting.contains(PeerIds.of(view.member().raft())))
                     .count();
             int all = voting.size() + added;
             if (live + added < all / 2 + 1) {
                 throw MemberRefusal.QUORUM_AT_RISK.because("of the " + all + " members there would be, only "
-                        + (live + added) + " answer, which is no majority of them");
+                        + (live + added) + " respond and can store writes, which is no quorum of them");
             }
         });
     }

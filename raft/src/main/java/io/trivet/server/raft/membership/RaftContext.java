@@ -8,6 +8,7 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Membership;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -67,6 +68,20 @@ public record RaftContext(
         LeaderDrain drain = new LeaderDrain(scheduler);
         return new RaftContext(
                 scheduler, self, jraft, transport, members, leadership, raftState, status, probe, drain, space, behind);
+    }
+
+    /**
+     * Whether the node with an instance may copy this one's data. While this node gets no entries, it may have missed a new member, whose
+     * repair it must not block. Does not block.
+     */
+    public boolean mayHaveData(String instance) {
+        Membership known = members.current();
+        boolean getsEntries = raftState.leader() != null && status.brief().canAcknowledge();
+        return !instance.isEmpty()
+                && !known.removed().contains(instance)
+                && (!getsEntries
+                        || known.members().stream()
+                                .anyMatch(member -> member.instance().equals(instance)));
     }
 
     /** Asks every member for its status; see {@link ClusterProbe#ask}. */

@@ -79,10 +79,7 @@ public final class RemovalMonitor implements Runnable {
         for (NodeConfig.Member member : members.list()) {
             if (!member.id().equals(context.self())) {
                 context.transport().introduction(member.raft(), deadline).thenAccept(introduction -> {
-                    if (introduction != null
-                            && introduction.confirmed()
-                            && introduction.isOf(members.formation())
-                            && introduction.hasRemoved(members.instance())) {
+                    if (introduction != null && introduction.provesRemoval(members.formation(), members.instance())) {
                         reportRemoved();
                     }
                 });

@@ -7,7 +7,7 @@ public final class RemovedException extends RuntimeException {
         super(message);
     }
 
-    static RemovedException of(String nodeId) {
+    public static RemovedException of(String nodeId) {
         return new RemovedException(nodeId + " was removed from the cluster");
     }
 }

@@ -29,6 +29,11 @@ public record Introduction(NodeIdentity identity, Membership membership, int lev
         return membership.removed().contains(instance);
     }
 
+    /** Whether a quorum of a formation has confirmed that it removed an instance. */
+    public boolean provesRemoval(Formation of, String instance) {
+        return confirmed && isOf(of) && hasRemoved(instance);
+    }
+
     public @Nullable Member member(String id) {
         return membership.member(id);
     }

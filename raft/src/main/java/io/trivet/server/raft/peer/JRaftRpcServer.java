@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ final class JRaftRpcServer implements RpcServer {
     private final Map<String, RpcProcessor<Object>> processors = new ConcurrentHashMap<>();
     private volatile @Nullable Listener listener;
     private volatile boolean hasLeftRaft;
+    private volatile Predicate<String> mayHaveData = instance -> false;
 
     /**
      * @param tls null for connections without
@@ -101,6 +103,11 @@ final class JRaftRpcServer implements RpcServer {
         registerProcessor(new TimeoutNowRequestProcessor(votes.executor()));
     }
 
+    /** See {@link MemberNetwork#giveDataTo}. */
+    void giveDataTo(Predicate<String> instances) {
+        mayHaveData = instances;
+    }
+
     /** From now on JRaft's messages are refused. */
     void leaveRaft() {
         hasLeftRaft = true;
@@ -115,6 +122,7 @@ final class JRaftRpcServer implements RpcServer {
     /** The requests on one connection. */
     private final class Requests implements Listener.Handler {
         private final LeaderConnection.Inbound connection = new LeaderConnection.Inbound();
+        private final Recipient recipient = new Recipient();
 
         @Override
         public void received(Message message, Consumer<Message> answer) {
@@ -126,7 +134,15 @@ final class JRaftRpcServer implements RpcServer {
                 return;
             }
             leader.received(connection, request);
-            process(request, answer);
+            if (recipient.isRefused(request, mayHaveData)) {
+                String why = "this node gives data only to nodes that it knows as members";
+                answer.accept(
+                        request instanceof PeerRequest
+                                ? MessageCodec.encode(PeerResponse.refused(why))
+                                : refusal(RaftError.EPERM, why));
+            } else {
+                process(request, answer);
+            }
         }
 
         @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,15 @@ public final class MemberNetwork implements AutoCloseable {
     public void takePartInRaft(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
         server.takePartInRaft(
                 executor, new VoteRequestProcessor(voteThreads, rules, guards, firstTerm), guards, termThread);
+    }
+
+    /**
+     * Until this is called, no node gets data for its repair.
+     *
+     * @param instances whether the node with an instance may have it; must not block
+     */
+    public void giveDataTo(Predicate<String> instances) {
+        server.giveDataTo(instances);
     }
 
     /** From now on this node neither votes nor acknowledges entries, also if {@link #takePartInRaft} comes later. */

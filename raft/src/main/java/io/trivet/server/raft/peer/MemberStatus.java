@@ -41,6 +41,9 @@ public record MemberStatus(
         Duration syncTime,
         @Nullable Integrity integrity) {
 
+    /** How a {@link #fault} begins unless the disk hangs. All releases that report damage send these words. */
+    public static final String DAMAGED = "its data is damaged: ";
+
     /** Of a member that receives no snapshot, and tells nothing of its disk or of how far it is behind. */
     public MemberStatus(
             Role role,
@@ -77,6 +80,22 @@ public record MemberStatus(
      */
     public boolean waitsForSpace() {
         return loading.totalBytes() > 0 && !shortage.isEmpty();
+    }
+
+    /**
+     * Whether it can store entries now. To respond is not enough: it may need a snapshot first, or its disk may hang. Whoever counts a
+     * quorum for writes must ask this.
+     */
+    public boolean canAcknowledge() {
+        return role != Role.UNREACHABLE && loading.totalBytes() == 0 && (fault.isEmpty() || fault.startsWith(DAMAGED));
+    }
+
+    /**
+     * Whether it {@link #canAcknowledge}, and has shown that by receiving a committed index. A member that was away may need a snapshot
+     * before it knows.
+     */
+    public boolean hasCaughtUpTo(long index) {
+        return canAcknowledge() && committedIndex >= index;
     }
 
     /** The same of a member that never votes, which it may not know yet. */

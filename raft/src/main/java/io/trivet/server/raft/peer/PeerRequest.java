@@ -60,6 +60,11 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
             return this == INTRODUCE || this == JOIN || isOfTakeover();
         }
 
+        /** Only members get a response to these; see {@link Recipient}. */
+        public boolean isOfRepair() {
+            return this == REPORT_FOR_REPAIR || this == READ_LOG || this == OFFER_SNAPSHOT;
+        }
+
         /** Builds before 0.5.0 refuse these. */
         public boolean isOfTakeover() {
             return this == PRESENCE || this == REPORT_LOG || this == TAKE_OVER;

@@ -112,6 +112,23 @@ public final class PeerTransport {
         }
     }
 
+    /** Asks a member for its status; completes with {@link MemberStatus#UNREACHABLE} when it does not tell. */
+    public CompletableFuture<MemberStatus> status(Address of, Deadline deadline) {
+        return ask(of, PeerRequest.Kind.STATUS, NOTHING, deadline)
+                .thenApply(PeerTransport::status)
+                .exceptionally(failure -> MemberStatus.UNREACHABLE);
+    }
+
+    private static MemberStatus status(PeerResponse response) {
+        try {
+            return response.result() == PeerResponse.Result.OK
+                    ? PeerCodec.decodeStatus(response.body())
+                    : MemberStatus.UNREACHABLE;
+        } catch (IOException e) {
+            return MemberStatus.UNREACHABLE;
+        }
+    }
+
     /** Why the nodes at these addresses did not answer their last requests; empty when they did, or got none. */
     public String troubles(Collection<Address> at) {
         return at.stream()

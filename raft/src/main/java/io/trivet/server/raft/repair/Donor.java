@@ -20,16 +20,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to members that repair themselves. Thread-safe; all methods may wait for the disk. */
 public final class Donor {
-    /** The requests that it responds to. */
-    public static final Set<Kind> KINDS = Set.of(Kind.REPORT_FOR_REPAIR, Kind.READ_LOG, Kind.OFFER_SNAPSHOT);
-
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Function<String, DonorReport> report;
@@ -84,7 +80,7 @@ public final class Donor {
                 mark);
     }
 
-    /** @param kind one of the {@link #KINDS} */
+    /** @param kind one that {@link Kind#isOfRepair} */
     public PeerResponse answer(Kind kind, byte[] body) {
         try {
             return PeerResponse.ok(

@@ -6,7 +6,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -40,18 +39,7 @@ final class Donors {
         this.transport = transport;
         this.self = config.self().raft();
         this.instance = folder.identity().instance().getBytes(StandardCharsets.UTF_8);
-        Formation formation = Objects.requireNonNull(folder.identity().formation());
-        known.addAll(MarksFile.read(folder.raft(), formation.id()).members());
-        if (known.isEmpty()) {
-            formation.members().forEach(founder -> known.add(Address.parse(founder.raft())));
-        }
-        config.members().forEach(member -> known.add(member.raft()));
-        known.remove(self);
-    }
-
-    /** Whether the cluster has no other member. */
-    boolean areNone() {
-        return known.isEmpty();
+        known.addAll(KnownMembers.of(config, folder).all());
     }
 
     /** The reports of those that respond. */
@@ -73,6 +61,18 @@ final class Donors {
             }
         });
         return reports;
+    }
+
+    /** How many of these members acknowledge entries now, and have all up to an index. */
+    long countAcknowledging(List<Address> members, long index) {
+        Deadline deadline = Deadline.after(REPORT_TIMEOUT, scheduler);
+        List<CompletableFuture<MemberStatus>> asked = members.stream()
+                .map(member -> transport.status(member, deadline))
+                .toList();
+        return asked.stream()
+                .map(CompletableFuture::join)
+                .filter(status -> status.hasCaughtUpTo(index))
+                .count();
     }
 
     /** As {@link RecordSource#read(long, int)}; empty when the member does not respond. */

@@ -33,11 +33,17 @@ public record Inspection(List<Damage> found, Position position) {
         long last = lastIndex(folder, snapshot, found);
         long term = term(folder.raft().resolve("meta"), last > 0, found);
         long applied = AppliedFile.read(folder.raft()).getIndex();
+        long reached = folder.damage().lastIndex();
         if (last >= 0 && applied > last) {
             found.add(Damage.of(
                     Kind.FORGOTTEN,
                     "the raft log has lost entries: it ends at index " + last + ", but this node has applied index "
                             + applied));
+        } else if (last >= 0 && reached > last && reached != Long.MAX_VALUE) {
+            found.add(Damage.of(
+                    Kind.FORGOTTEN,
+                    "the raft log has lost entries: it ends at index " + last + ", but it had reached index " + reached
+                            + " when its damage was found"));
         }
         return new Inspection(found, last < 0 || term < 0 ? Position.UNKNOWN : new Position(term, last));
     }

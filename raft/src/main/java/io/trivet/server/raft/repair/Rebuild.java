@@ -55,6 +55,7 @@ public final class Rebuild implements Closeable {
     private final Donors donors;
     private final Path snapshots;
     private final SnapshotCopy copy;
+    private final RepairSpace space;
 
     /** Null once it was deleted to make space. */
     private @Nullable StoredSnapshot own;
@@ -67,6 +68,16 @@ public final class Rebuild implements Closeable {
 
     /** The first that all voters have proved. It stays safe, and a later one may always be ahead of the copy. */
     private @Nullable RepairPlan proved;
+
+    /**
+     * A new directory that is complete. It stays right however long it waits, as the node promises nothing meanwhile.
+     *
+     * @param action what was done
+     * @param base its snapshot; null without one
+     */
+    private record Prepared(String action, @Nullable StoredSnapshot base) {}
+
+    private @Nullable Prepared prepared;
 
     /** Reads what is left of the node's data. */
     public Rebuild(
@@ -83,16 +94,13 @@ public final class Rebuild implements Closeable {
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
         this.remains = Remains.of(folder.raft(), damages, folder.damage().lastIndex());
         this.own = remains.snapshot();
+        this.space = new RepairSpace(
+                repair, config.limits(), donors, remains.promises().committedIndex());
     }
 
     /** For the other members that repair themselves meanwhile. */
     public Donor donor() {
         return Donor.of(config.nodeId(), remains);
-    }
-
-    /** Whether no other member could help. */
-    public boolean isAlone() {
-        return donors.areNone();
     }
 
     public Loading loading() {
@@ -108,8 +116,9 @@ public final class Rebuild implements Closeable {
     public @Nullable Repair step() throws IOException, InterruptedException {
         waitsFor = "";
         try {
-            String action = prepareOrMakeSpace(donors.survey());
-            return action == null ? null : repair.commit(damage, action);
+            Map<Address, DonorReport> reports = donors.survey();
+            prepared = prepared == null ? prepareOrMakeSpace(reports) : prepared;
+            return prepared == null ? null : commitOrMakeSpace(prepared, reports);
         } catch (NotYetException e) {
             waitsFor = String.valueOf(e.getMessage());
             stepsInVain++;
@@ -117,7 +126,17 @@ public final class Rebuild implements Closeable {
         }
     }
 
-    private @Nullable String prepareOrMakeSpace(Map<Address, DonorReport> reports)
+    private @Nullable Repair commitOrMakeSpace(Prepared complete, Map<Address, DonorReport> reports)
+            throws IOException, NotYetException {
+        String shortage = space.shortage(complete.base(), reports);
+        if (shortage.isEmpty()) {
+            return repair.commit(damage, complete.action());
+        }
+        makeSpace(reports, own != null && own.equals(complete.base()), shortage);
+        return null;
+    }
+
+    private @Nullable Prepared prepareOrMakeSpace(Map<Address, DonorReport> reports)
             throws IOException, InterruptedException, NotYetException {
         try {
             return prepare(reports);
@@ -126,17 +145,13 @@ public final class Rebuild implements Closeable {
                 throw e;
             }
             Disk.deleteTree(repair.part().resolve("log"));
-            List<Address> sound = sound(reports);
-            if (sound.isEmpty()) {
-                throw new NotYetException("for space: " + Disk.reason(e));
-            }
-            makeSpace(Objects.requireNonNull(reports.get(sound.get(0))), sound, Disk.reason(e));
+            makeSpace(reports, false, Disk.reason(e));
             return null;
         }
     }
 
-    /** Returns what was done, once the new directory is complete. */
-    private @Nullable String prepare(Map<Address, DonorReport> reports)
+    /** Null until the new directory is complete. */
+    private @Nullable Prepared prepare(Map<Address, DonorReport> reports)
             throws IOException, InterruptedException, NotYetException {
         for (RepairPlan plan : plans(reports)) {
             LogCopy log = new LogCopy(
@@ -144,11 +159,11 @@ public final class Rebuild implements Closeable {
             for (StoredSnapshot base :
                     Stream.of(own, received).filter(Objects::nonNull).toList()) {
                 if (log.write(repair.part().resolve("log"), base.id())) {
-                    return complete(plan, base, log);
+                    return new Prepared(complete(plan, base, log), base);
                 }
             }
             if (log.write(repair.part().resolve("log"), new LogId(0, 0))) {
-                return complete(plan, null, log);
+                return new Prepared(complete(plan, null, log), null);
             }
         }
         receiveSnapshot(reports);
@@ -201,7 +216,7 @@ public final class Rebuild implements Closeable {
             throws IOException, InterruptedException, NotYetException {
         List<Address> sound = sound(reports);
         for (Address member : sound) {
-            if (receiveFrom(member, Objects.requireNonNull(reports.get(member)), sound)) {
+            if (receiveFrom(member, reports)) {
                 return;
             }
         }
@@ -211,14 +226,15 @@ public final class Rebuild implements Closeable {
                         : "for a member that has the entries that it lacks");
     }
 
-    private boolean receiveFrom(Address member, DonorReport report, List<Address> sound)
+    private boolean receiveFrom(Address member, Map<Address, DonorReport> reports)
             throws IOException, InterruptedException, NotYetException {
+        DonorReport report = Objects.requireNonNull(reports.get(member));
         Deadline expected = Deadline.after(SHORTEST_OFFER, scheduler);
         String uri = donors.offerSnapshot(member);
         try {
             StoredSnapshot next = uri.isEmpty() ? received : copy.receive(member, uri, received);
             if (!uri.isEmpty() && next == null) {
-                makeSpace(report, sound, copy.shortage());
+                makeSpace(reports, false, copy.shortage());
             } else if (Objects.equals(next, received)) {
                 return false;
             } else {
@@ -235,12 +251,9 @@ public final class Rebuild implements Closeable {
         return true;
     }
 
-    /** Deletes something only while the others are a quorum without this node. */
-    private void makeSpace(DonorReport report, List<Address> sound, String shortage)
+    private void makeSpace(Map<Address, DonorReport> reports, boolean keepsSnapshots, String shortage)
             throws IOException, NotYetException {
-        boolean isDispensable = sound.stream().filter(report.voters()::contains).count()
-                > report.voters().size() / 2;
-        Path deleted = isDispensable ? repair.makeSpace() : null;
+        Path deleted = space.delete(reports, keepsSnapshots);
         if (deleted == null) {
             throw new NotYetException("for space: " + shortage);
         }

@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.log.RecordSource;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
@@ -145,6 +146,6 @@ public final class DiskHealth {
     public String fault() {
         String hang = hang();
         Damage found = damage();
-        return hang.isEmpty() && found != null ? "its data is damaged: " + found.detail() : hang;
+        return hang.isEmpty() && found != null ? MemberStatus.DAMAGED + found.detail() : hang;
     }
 }

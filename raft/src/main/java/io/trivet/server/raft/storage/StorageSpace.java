@@ -201,6 +201,21 @@ public final class StorageSpace implements AutoCloseable {
         return "";
     }
 
+    /**
+     * Why a repaired node would soon have a {@link #shortage}, and what to do about it; empty when it would not. Its new store shares the
+     * files of its snapshot, and grows by about as much as its log has after that.
+     */
+    public static String repairShortage(Path folder, long snapshotBytes, long logBytes, Limits limits) {
+        LogDisk disk = new LogDisk.OfFolder(folder);
+        long free = disk.freeBytes();
+        long kept = reserveBeside(snapshotBytes + logBytes, limits, disk);
+        return free - logBytes >= kept
+                ? ""
+                : "its new store needs " + mebibytes(logBytes) + ", but its disk has " + mebibytes(free) + " left, and "
+                        + mebibytes(kept)
+                        + " must stay free (limits.min_free_disk); delete other files, or make the disk larger";
+    }
+
     /** Whether there are inodes for a flush, a compaction or a snapshot. Without them the attempt would end the node. */
     boolean canMakeFiles() {
         return !inodes.last().areExhausted();

@@ -10,6 +10,7 @@ import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -116,14 +117,18 @@ final class Succession {
 
     /** Why a node that was left out ends, and what to do. */
     static String leftOut(DataFolder folder) {
-        NodeIdentity self = folder.identity();
+        return leftOut(folder.identity(), folder.root());
+    }
+
+    /** @param self has the formation that has left it out */
+    static String leftOut(NodeIdentity self, Path root) {
         Formation successor = Objects.requireNonNull(self.formation());
         Takeover takeover = Objects.requireNonNull(successor.takeover());
         return self.nodeId() + " is no member any more: since the takeover of " + takeover.time() + ", the cluster "
                 + self.clusterId() + " consists of " + names(successor)
                 + ". Its data folder may have writes after revision "
                 + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
-                + folder.root()
+                + root
                 + " (docs/takeover.md, \"What only the old site has\"). To bring the node back, first list the"
                 + " new members in its configuration, then move that folder away, and run bin/trivet member "
                 + (successor.hasFounder(self.instance())

@@ -55,6 +55,12 @@ final class TakeoverCalls {
         return tryPresence(of, deadline).<@Nullable Presence>handle((presence, failure) -> presence);
     }
 
+    /** The same for a node that takes no part in takeovers now. */
+    static CompletableFuture<@Nullable Presence> presence(PeerTransport transport, Address of, Deadline deadline) {
+        return decoded(of, transport.ask(of, Kind.PRESENCE, NOTHING, deadline), Presence::decode)
+                .<@Nullable Presence>handle((presence, failure) -> presence);
+    }
+
     /** The same, but fails with the reason; with a {@link RefusedException} if the node is of another cluster. */
     CompletableFuture<Presence> tryPresence(Address of, Deadline deadline) {
         return ask(of, Kind.PRESENCE, NOTHING, deadline, Presence::decode);
@@ -120,6 +126,11 @@ final class TakeoverCalls {
         CompletableFuture<PeerResponse> answer = to.equals(self) && kind.isOfTakeover()
                 ? here.apply(kind, body)
                 : transport.ask(to, kind, body, deadline);
+        return decoded(to, answer, decoder);
+    }
+
+    private static <T> CompletableFuture<T> decoded(
+            Address to, CompletableFuture<PeerResponse> answer, Decoder<T> decoder) {
         return answer.thenApply(response -> {
             try {
                 if (response.result() == PeerResponse.Result.OK) {

@@ -130,16 +130,18 @@ public final class Takeovers implements AutoCloseable {
                                 .encode());
             case TAKE_OVER ->
                 Tasks.on(disk, () -> NodeIdentity.decode(body))
-                        .thenCompose(bearer -> follow(Objects.requireNonNull(bearer.formation()), own))
+                        .thenCompose(bearer -> follow(bearer, own))
                         .thenApply(done -> presence(own));
             default -> CompletableFuture.completedFuture(presence(own));
         };
         return answer.thenApply(PeerResponse::ok);
     }
 
-    /** The source decides nothing if it has found a leader since the survey. */
-    private CompletableFuture<Void> follow(Formation planned, OwnLog own) {
-        return planned.hasSource(folder.identity().nodeId()) && own.hasLeader()
+    /** The source decides nothing if it has found a leader since the survey. A removed node has no say. */
+    private CompletableFuture<Void> follow(NodeIdentity bearer, OwnLog own) {
+        Formation planned = Objects.requireNonNull(bearer.formation());
+        boolean isRemoved = members.current().removed().contains(bearer.instance());
+        return isRemoved || (planned.hasSource(folder.identity().nodeId()) && own.hasLeader())
                 ? CompletableFuture.completedFuture(null)
                 : succession.follow(planned);
     }

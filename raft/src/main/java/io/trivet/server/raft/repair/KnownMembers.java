@@ -1,0 +1,33 @@
+package io.trivet.server.raft.repair;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Formation;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The Raft addresses of the other members, as far as a node knows them without its store.
+ *
+ * @param all those of its last run, or else the founders; and those of its configuration, which may have been removed
+ * @param ofLastRun the same as {@code all} if its files do not tell them
+ */
+public record KnownMembers(List<Address> all, List<Address> ofLastRun) {
+    /** @param folder has a formation */
+    public static KnownMembers of(NodeConfig config, DataFolder folder) {
+        Formation formation = Objects.requireNonNull(folder.identity().formation());
+        List<Address> noted = MarksFile.read(folder.raft(), formation.id()).members();
+        Stream<Address> founders = formation.members().stream().map(founder -> Address.parse(founder.raft()));
+        List<Address> all = Stream.concat(
+                        noted.isEmpty() ? founders : noted.stream(),
+                        config.members().stream().map(NodeConfig.Member::raft))
+                .filter(member -> !member.equals(config.self().raft()))
+                .distinct()
+                .toList();
+        return new KnownMembers(
+                all,
+                noted.isEmpty() ? all : all.stream().filter(noted::contains).toList());
+    }
+}

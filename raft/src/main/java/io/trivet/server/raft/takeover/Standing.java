@@ -1,0 +1,116 @@
+package io.trivet.server.raft.takeover;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.membership.RemovedException;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a node that repairs itself is still a member. It has no store and no Raft, which would tell it. Used by one thread, which
+ * it blocks; any may ask {@link #wasRemoved}.
+ */
+public final class Standing {
+    private final Scheduler scheduler;
+    private final DataFolder folder;
+    private final Formation own;
+    private final PeerTransport transport;
+    private final List<Address> asked;
+    private final List<Address> witnesses;
+    private final Set<String> removed = ConcurrentHashMap.newKeySet();
+    private @Nullable Formation successor;
+
+    /**
+     * @param asked the other members, and nodes that may be
+     * @param witnesses those of them that are believed when they claim a takeover; see {@link Witnesses}
+     */
+    public Standing(
+            Scheduler scheduler,
+            DataFolder folder,
+            PeerTransport transport,
+            List<Address> asked,
+            List<Address> witnesses) {
+        this.scheduler = scheduler;
+        this.folder = folder;
+        this.own = Objects.requireNonNull(folder.identity().formation());
+        this.transport = transport;
+        this.asked = asked;
+        this.witnesses = witnesses;
+    }
+
+    /** @throws RemovedException when the data directory has noted that a takeover left it out */
+    public static void requireIncluded(DataFolder folder) {
+        Succession.requireIncluded(folder);
+    }
+
+    /**
+     * Asks the others. Blocks for seconds while one is silent.
+     *
+     * @throws RemovedException when a quorum confirms that this node was removed, which is noted in its data directory
+     */
+    public void ask() throws IOException {
+        Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
+        Map<Address, CompletableFuture<@Nullable Presence>> responses = new HashMap<>();
+        asked.forEach(member -> responses.put(member, TakeoverCalls.presence(transport, member, deadline)));
+        Map<Member, Presence> claims = new HashMap<>();
+        for (Map.Entry<Address, CompletableFuture<@Nullable Presence>> response : responses.entrySet()) {
+            Address from = response.getKey();
+            Presence presence = response.getValue().join();
+            if (presence != null && presence.isOf(own)) {
+                removed.addAll(presence.removed());
+                if (presence.removed().contains(folder.identity().instance())) {
+                    confirmRemoval(from);
+                }
+            } else if (presence != null && witnesses.contains(from)) {
+                claims.put(new Member(from.toString(), "", from.toString(), from.toString()), presence);
+            }
+        }
+        Membership known = new Membership(0, List.of(), List.copyOf(removed));
+        successor = new Witnesses(own, folder.identity().instance(), known).successor(claims);
+    }
+
+    private void confirmRemoval(Address witness) throws IOException {
+        NodeIdentity self = folder.identity();
+        Introduction introduction = transport
+                .introduction(witness, Deadline.after(TakeoverCalls.PATIENCE, scheduler))
+                .join();
+        if (introduction != null && introduction.provesRemoval(own, self.instance())) {
+            folder.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
+            throw RemovedException.of(self.nodeId());
+        }
+    }
+
+    /** Whether a member has reported the removal of an instance. */
+    public boolean wasRemoved(String instance) {
+        return removed.contains(instance);
+    }
+
+    /**
+     * Whether others have taken over, and count on this node. A takeover is not noted in the data directory: without its store, the node may
+     * believe one that it has removed. So each start asks again.
+     *
+     * @throws RemovedException when they have taken over without it
+     */
+    public boolean hasMissedTakeover() {
+        NodeIdentity self = folder.identity();
+        if (successor != null && !successor.hasFounder(self.instance())) {
+            throw new RemovedException(Succession.leftOut(self.admitted(successor), folder.root()));
+        }
+        return successor != null;
+    }
+}
