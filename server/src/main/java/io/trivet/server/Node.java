@@ -187,8 +187,8 @@ public final class Node implements AutoCloseable {
         storeMetrics.registerAges(raft.log()::clusterMillis);
         Retention retention = opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
         Expiry expiry = opened(new Expiry(scheduler, raft.log(), store, metrics));
-        ClusterService cluster =
-                new ClusterService(scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store);
+        ClusterService cluster = new ClusterService(
+                scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store);
         AtomicBoolean closing = new AtomicBoolean();
         FatalErrorHandler whileServing = (message, cause) -> {
             // A read that is late during a stop finds the store closed.
@@ -197,7 +197,14 @@ public final class Node implements AutoCloseable {
             }
         };
         KeyValueService keys = new KeyValueService(
-                scheduler, raft.log(), store, workers, config.limits().maxInflightReads(), whileServing, metrics);
+                scheduler,
+                raft.log(),
+                store,
+                workers,
+                config.limits().maxInflightReads(),
+                http::hasRoom,
+                whileServing,
+                metrics);
         // Closed after the drain, which waits for the lists that are being sent.
         ListService lists =
                 opened(new ListService(scheduler, keys, store, config.limits().maxLists()));

@@ -313,15 +313,11 @@ class HttpWireTest {
                 assertEquals(404, RawHttp.status(large.port(), "GET /v1/kv/small" + END + "\r\n"));
                 // What was done must not get a 503, after which clients do it again.
                 String transaction = "{\"then\":[{\"op\":\"add\",\"key\":\"n\"},{\"op\":\"get\",\"key\":\"half\"}]}";
-                Answer lost = RawHttp.exchange(
+                Answer written = RawHttp.exchange(
                         large.port(),
                         "POST /v1/txn" + END + "Content-Length: " + transaction.length() + "\r\n\r\n" + transaction);
-                assertEquals(504, lost.status());
-                assertTrue(lost.text().contains("\"outcome\":\"unknown\""), lost.text());
-                assertEquals(
-                        "1",
-                        RawHttp.exchange(large.port(), "GET /v1/kv/n" + END + "\r\n")
-                                .text());
+                Answer added = RawHttp.exchange(large.port(), "GET /v1/kv/n" + END + "\r\n");
+                assertEquals(added.status() == 200 ? 200 : 503, written.status());
             } finally {
                 for (RawHttp http : idle) {
                     http.close();

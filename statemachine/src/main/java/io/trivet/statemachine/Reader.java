@@ -71,6 +71,7 @@ final class Reader {
         if (!RecordCodec.isValueApart(row)) {
             return RecordCodec.decode(row);
         }
+        LongValues.spendFor(row);
         byte[] key = LongValues.key(row);
         Found found = files ? new Found(database.get(Family.VALUES, key)) : database.tryGet(Family.VALUES, key);
         byte[] value = found == null ? null : found.row();

@@ -7,6 +7,10 @@ import io.trivet.server.failure.Failure.Cause;
  * program.
  */
 public final class FailureException extends RuntimeException {
+    /** Why a node is overloaded that has no room for a large response. */
+    public static final String UNREAD_RESPONSES =
+            "this node has no memory for the response until clients have read others";
+
     private final transient Failure failure;
 
     public FailureException(Failure failure) {

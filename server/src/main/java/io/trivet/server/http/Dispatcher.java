@@ -335,7 +335,7 @@ final class Dispatcher implements HttpHandler {
                     sent,
                     status(exchange, sent.status()),
                     errors,
-                    answer -> responder.send(exchange, answer, write, errors));
+                    responder.countUntilSent(sent, answer -> responder.send(exchange, answer, write, errors)));
         }
     }
 

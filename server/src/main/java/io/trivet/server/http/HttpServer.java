@@ -6,6 +6,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.Responder;
+import io.trivet.server.http.answer.ResponseMemory;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.http.audit.RequestAudit;
 import io.trivet.server.http.connection.BodyLimits;
@@ -43,9 +44,6 @@ public final class HttpServer {
     private static final int BACKLOG = 1000;
     private static final int BUFFER_BYTES = 16 << 10;
 
-    /** Of all long answers together. */
-    private static final long MAX_PART_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /** How long clients may take to note that this node stops. */
@@ -55,6 +53,7 @@ public final class HttpServer {
     private final AcceptingChannel<StreamConnection> listener;
     private final Dispatcher dispatcher;
     private final BodyLimits bodies;
+    private final AnswerLimits answers;
     private final ClientConnections connections;
     private final LastingAnswers lasting;
     private final Authenticator authenticator;
@@ -70,6 +69,7 @@ public final class HttpServer {
             AcceptingChannel<StreamConnection> listener,
             Dispatcher dispatcher,
             BodyLimits bodies,
+            AnswerLimits answers,
             ClientConnections connections,
             LastingAnswers lasting,
             Authenticator authenticator,
@@ -80,6 +80,7 @@ public final class HttpServer {
         this.listener = listener;
         this.dispatcher = dispatcher;
         this.bodies = bodies;
+        this.answers = answers;
         this.connections = connections;
         this.lasting = lasting;
         this.authenticator = authenticator;
@@ -110,7 +111,13 @@ public final class HttpServer {
         MetricsHandler scrape = new MetricsHandler(metrics, scrapes);
         Authenticator authenticator = new Authenticator(scheduler, config.auth());
         HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
-        ClientConnections connections = new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES);
+        ResponseMemory unread = new ResponseMemory(
+                scheduler, ResponseMemory.limit(bytes, Runtime.getRuntime().maxMemory()));
+        metrics.gauge(
+                "trivet.http.unread.bytes", "Responses that clients have not read yet", unread, ResponseMemory::used);
+        AnswerLimits answers = new AnswerLimits(scheduler, unread, http.idleTimeout());
+        ClientConnections connections =
+                new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES, unread::isFull);
         LastingAnswers lasting = new LastingAnswers(connections);
         RequestLoad load = new RequestLoad(scheduler, config);
         BodyLimits bodies = new BodyLimits(new TransferMemory(scheduler, bytes), http.requestBodyTimeout());
@@ -120,10 +127,7 @@ public final class HttpServer {
                 authenticator,
                 connections,
                 new BodyReader(bodies),
-                new Responder(
-                        new AnswerLimits(scheduler, bytes, http.idleTimeout()),
-                        new AnswerLimits(scheduler, Math.min(bytes, MAX_PART_BYTES), http.idleTimeout()),
-                        lasting),
+                new Responder(answers, lasting),
                 audit == null ? null : new RequestAudit(audit, Routes::isOfData),
                 metrics,
                 load,
@@ -137,7 +141,17 @@ public final class HttpServer {
             connections.closeIdle(threads.worker().getIoThread());
             listener.resumeAccepts();
             return new HttpServer(
-                    scheduler, config, listener, dispatcher, bodies, connections, lasting, authenticator, load, scrape);
+                    scheduler,
+                    config,
+                    listener,
+                    dispatcher,
+                    bodies,
+                    answers,
+                    connections,
+                    lasting,
+                    authenticator,
+                    load,
+                    scrape);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -183,6 +197,11 @@ public final class HttpServer {
         dispatcher.starting(reason);
     }
 
+    /** As {@link ResponseMemory#hasRoom}. */
+    public boolean hasRoom(long bytes) {
+        return answers.unread().hasRoom(bytes);
+    }
+
     public RequestLoad load() {
         return load;
     }
@@ -190,8 +209,9 @@ public final class HttpServer {
     /** Starts to serve the API. */
     public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
-        List<Route> routes = new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, config));
-        routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), bodies, config));
+        List<Route> routes =
+                new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, answers, config));
+        routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), bodies, answers, config));
         serve(routes);
         probes.use(Probes.of(services.cluster()));
     }

@@ -257,27 +257,35 @@ final class ListHandler {
     private Response stream(ListRequest list, KvList first, long limit) {
         Map<String, String> headers = headers(first);
         headers.put("X-Accel-Buffering", "no"); // nginx would hold the lines back
-        return new Response(
-                200, headers, LINES, new Body.InParts(new Lines(list, first, limit), lists.parts(), Map.of()));
+        ListResult.Page page = first.page();
+        ListRequest pinned = new ListRequest(
+                list.range(),
+                page.revision(),
+                list.reverse(),
+                list.detail(),
+                list.folding(),
+                list.limit(),
+                list.maxBytes());
+        Lines lines = new Lines(pinned, first.consistency(), limit);
+        if (page.rest() == null || page.entries().size() == limit) {
+            return new Response(200, headers, LINES, lines.of(page));
+        }
+        // The first page is read again once there is memory for it.
+        return new Response(200, headers, LINES, new Body.InParts(lines, lists.parts(), Map.of()));
     }
 
     /** The pages are read from the store one by one, so a list of any length takes only the memory of a page. */
     private final class Lines implements Body.Parts {
-        private final KvList first;
+        private final Consistency consistency;
         private final long limit;
         private ListRequest list;
-
-        /** What was read and not sent yet; null where it has to be read. */
-        private ListResult.@Nullable Page page;
-
         private long sent;
         private boolean hasEnded;
 
-        Lines(ListRequest list, KvList first, long limit) {
-            this.first = first;
+        Lines(ListRequest list, Consistency consistency, long limit) {
+            this.consistency = consistency;
             this.limit = limit;
             this.list = list;
-            this.page = first.page();
         }
 
         @Override
@@ -286,9 +294,7 @@ final class ListHandler {
                 return null;
             }
             try {
-                ListResult.Page now = page == null ? lists.next(list) : page;
-                page = null;
-                return lines(now);
+                return of(lists.next(list));
             } catch (FailureException e) {
                 hasEnded = true;
                 ObjectNode problem = Json.object();
@@ -297,7 +303,7 @@ final class ListHandler {
             }
         }
 
-        private byte[] lines(ListResult.Page now) {
+        byte[] of(ListResult.Page now) {
             ByteArrayOutputStream lines = new ByteArrayOutputStream();
             for (ListResult.Entry entry : now.entries()) {
                 lines.writeBytes(Json.line(json -> writeLine(json, list, entry)));
@@ -306,7 +312,7 @@ final class ListHandler {
             KeyRange rest = now.rest();
             hasEnded = rest == null || sent == limit;
             if (hasEnded) {
-                lines.writeBytes(end(list, first, rest, sent));
+                lines.writeBytes(end(list, consistency, rest, sent));
             } else {
                 list = list.rest(now).withLimit((int) Math.min(limit - sent, list.limit()));
             }
@@ -324,13 +330,11 @@ final class ListHandler {
         }
     }
 
-    private static byte[] end(ListRequest list, KvList first, @Nullable KeyRange rest, long count) {
-        ObjectNode end = Json.object()
-                .put("end", true)
-                .put("revision", first.page().revision())
-                .put("count", count);
+    private static byte[] end(ListRequest list, Consistency consistency, @Nullable KeyRange rest, long count) {
+        ObjectNode end =
+                Json.object().put("end", true).put("revision", list.revision()).put("count", count);
         if (rest != null) {
-            end.put("more", true).put("cursor", cursor(list, rest, first.page().revision(), first.consistency()));
+            end.put("more", true).put("cursor", cursor(list, rest, list.revision(), consistency));
         }
         return Json.line(end);
     }

@@ -15,6 +15,7 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.TokenHandler;
+import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.VersionCalls;
@@ -105,6 +106,7 @@ final class Routes {
             RequestLoad load,
             MetricsHandler metrics,
             MonitorHandler monitor,
+            AnswerLimits answers,
             NodeConfig config) {
         Limits limits = config.limits();
         Rule forMetrics = forMetrics(config);
@@ -118,7 +120,7 @@ final class Routes {
         LockHandler lock = new LockHandler(keys, services.locks(), writes);
         LockListHandler lockList = new LockListHandler(services.lists());
         TransactionHandler transaction = new TransactionHandler(keys, writes);
-        WatchHandler watch = new WatchHandler(services, config.http().idleTimeout());
+        WatchHandler watch = new WatchHandler(services, answers);
         ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
@@ -194,10 +196,16 @@ final class Routes {
 
     /** etcd's API, which has a description of its own. */
     static List<Route> ofEtcd(
-            Services services, Authenticator authenticator, CallMetrics metrics, BodyLimits bodies, NodeConfig config) {
+            Services services,
+            Authenticator authenticator,
+            CallMetrics metrics,
+            BodyLimits bodies,
+            AnswerLimits answers,
+            NodeConfig config) {
         List<Route> routes = new ArrayList<>(Probes.of(services.cluster()).routesOfEtcd());
         routes.add(read("/version", Rule.OPEN, VersionCalls::version));
-        EtcdApi.methods(services, authenticator, metrics, bodies, config).forEach(method -> routes.add(route(method)));
+        EtcdApi.methods(services, authenticator, metrics, bodies, answers, config)
+                .forEach(method -> routes.add(route(method)));
         return routes;
     }
 

@@ -24,7 +24,7 @@ final class SnapshotHandler {
     /** @param idleTimeout how long a client may take nothing */
     SnapshotHandler(Services services, Duration idleTimeout) {
         this.backups = services.backups();
-        this.limits = new AnswerLimits(services.scheduler(), 0, idleTimeout); // a backup's one buffer is not counted
+        this.limits = AnswerLimits.ofBackup(services.scheduler(), idleTimeout);
     }
 
     CompletableFuture<Response> get(Request request) {

@@ -38,6 +38,9 @@ final class TransactionHandler {
 
     CompletableFuture<Response> transact(Request request) {
         Command.Transaction transaction = TransactionJson.parse(request);
+        if (!transaction.isWrite()) {
+            request.setOnlyReads();
+        }
         List<Operation> both = new ArrayList<>(transaction.then());
         both.addAll(transaction.otherwise());
         request.setSubjects(() -> Subject.of(transaction, both));

@@ -36,7 +36,6 @@ final class WatchHandler {
     private static final String EVENTS = "text/event-stream";
     private static final Set<Integer> WILL_PASS = Set.of(429, 503, 504);
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
-    private static final long UNREAD_BYTES = 64 << 20;
 
     /** There may be thousands of watches, each with as many. */
     private static final int MAX_KEYS = 1_000;
@@ -48,12 +47,11 @@ final class WatchHandler {
     private final AnswerLimits limits;
     private final Duration progressInterval;
 
-    /** @param idleTimeout how long connections may be silent */
-    WatchHandler(Services services, Duration idleTimeout) {
+    WatchHandler(Services services, AnswerLimits limits) {
         this.watches = services.watches();
         this.keys = services.keys();
-        this.limits = new AnswerLimits(services.scheduler(), UNREAD_BYTES, idleTimeout);
-        Duration half = idleTimeout.dividedBy(2);
+        this.limits = limits;
+        Duration half = limits.patience().dividedBy(2);
         this.progressInterval = half.compareTo(MAX_PROGRESS_INTERVAL) < 0 ? half : MAX_PROGRESS_INTERVAL;
     }
 

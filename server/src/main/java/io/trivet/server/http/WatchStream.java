@@ -83,7 +83,7 @@ final class WatchStream implements Sender.Source {
 
     /** Null when there is nothing to tell, or no memory for it yet. */
     private byte @Nullable [] changes() {
-        if (sender.reserve(watch.nextBytes())) {
+        if (sender.reserveIfSpare(watch.nextBytes())) {
             return messages.next(this::ready);
         }
         if (!awaitsMemory) {

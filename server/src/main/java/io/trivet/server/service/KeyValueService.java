@@ -17,8 +17,10 @@ import io.trivet.statemachine.Read;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes of keys. Thread-safe; no method waits for more than a fast disk. The caller of each passes an
  * executor, usually the connection's I/O thread. The future completes there, unless it is done at once. The store is
  * read there too. Only look-ups that need a slow disk run on a worker thread, on which the future may then complete:
- * see {@link DiskLatency}. Futures fail with {@link FailureException}.
+ * see {@link DiskLatency} and {@link LargeReads}. Futures fail with {@link FailureException}.
  */
 public final class KeyValueService {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -48,6 +51,8 @@ public final class KeyValueService {
     private final Store store;
     private final Executor workers;
     private final Semaphore reads;
+    private final LargeReads large;
+    private final ReturningWrites returning;
     private final DiskLatency diskLatency = new DiskLatency();
     private final FatalErrorHandler fatal;
     private final KeyValueMetrics metrics;
@@ -55,12 +60,7 @@ public final class KeyValueService {
     /** The newest revision that this node has told a client of a write. A follower's store reaches it a moment later. */
     private final AtomicLong acknowledged = new AtomicLong();
 
-    /**
-     * Serves a store.
-     *
-     * @param maxReads how many reads may be in progress; more are refused as overloaded
-     * @param fatal called when the store cannot be read
-     */
+    /** Serves a store to callers that have no limit on responses. */
     public KeyValueService(
             Scheduler scheduler,
             ReplicatedLog log,
@@ -69,11 +69,32 @@ public final class KeyValueService {
             int maxReads,
             FatalErrorHandler fatal,
             Metrics metrics) {
+        this(scheduler, log, store, workers, maxReads, bytes -> true, fatal, metrics);
+    }
+
+    /**
+     * Serves a store.
+     *
+     * @param maxReads how many reads may be in progress; more are refused as overloaded
+     * @param hasRoom whether a response of so many bytes would get memory now
+     * @param fatal called when the store cannot be read
+     */
+    public KeyValueService(
+            Scheduler scheduler,
+            ReplicatedLog log,
+            Store store,
+            Executor workers,
+            int maxReads,
+            LongPredicate hasRoom,
+            FatalErrorHandler fatal,
+            Metrics metrics) {
         this.scheduler = scheduler;
         this.log = log;
         this.store = store;
         this.workers = workers;
         this.reads = new Semaphore(maxReads);
+        this.large = new LargeReads(scheduler, hasRoom);
+        this.returning = new ReturningWrites(this::readNow, workers, hasRoom);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }
@@ -85,15 +106,32 @@ public final class KeyValueService {
      * @return its outcome, also when it was refused
      */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
-        CompletableFuture<WriteResult> result = log.propose(write, Deadline.after(timeout, scheduler), thread)
-                .handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()));
-        return counted(result.thenApplyAsync(this::outcome, thread));
+        Deadline deadline = Deadline.after(timeout, scheduler);
+        if (!(write.command() instanceof Command.Transaction transaction
+                && transaction.operations().anyMatch(Operation::returnsRecords))) {
+            return counted(propose(write, deadline, thread));
+        } else if (!reads.tryAcquire()) {
+            return counted(CompletableFuture.failedFuture(tooMany()));
+        }
+        return counted(returning
+                .admit(transaction, deadline, thread, () -> propose(write, deadline, thread))
+                .whenComplete((outcome, failure) -> reads.release()));
+    }
+
+    private CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
+        return log.propose(write, deadline, thread)
+                .handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()))
+                .thenApplyAsync(this::outcome, thread);
     }
 
     /** Does a transaction that cannot change anything, as a linearizable read. */
     public CompletableFuture<Outcome> read(Command.Transaction transaction, Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
-        return whenFresh(options, thread, workers, () -> view(view -> view.read(transaction)));
+        return whenFresh(options, thread, workers, LargeReads.SMALL_BYTES, () -> readNow(transaction));
+    }
+
+    private Outcome readNow(Command.Transaction transaction) {
+        return view(view -> view.read(transaction));
     }
 
     /** The end of a write in the cluster, and when this node learned of it, by {@link Scheduler#nanoTime}. */
@@ -141,8 +179,8 @@ public final class KeyValueService {
                 fresh.isDone() || options.revision() > 0 || store.isCached(key) ? DONE : fetch(key, fresh, thread);
         CompletableFuture<?> ready = fresh.thenCompose(reached -> fetched);
         CompletableFuture<CompletableFuture<KvRead>> answer = ready.isDone()
-                ? ready.handle((done, failure) -> lookUp(key, options, begun, thread, failure))
-                : ready.handleAsync((done, failure) -> lookUp(key, options, begun, thread, failure), thread);
+                ? ready.handle((done, failure) -> lookUp(key, options, begun, deadline, thread, failure))
+                : ready.handleAsync((done, failure) -> lookUp(key, options, begun, deadline, thread, failure), thread);
         return counted(answer.thenCompose(Function.identity())
                 .whenComplete((read, failure) -> fetched.whenComplete((done, failed) -> reads.release())));
     }
@@ -154,7 +192,15 @@ public final class KeyValueService {
     private CompletableFuture<?> fetch(byte[] key, CompletableFuture<?> fresh, Executor thread) {
         return CompletableFuture.supplyAsync(
                         () -> fresh.isDone() || tryLookUp(key) != null, task -> Threads.execute(thread, task))
-                .thenCompose(done -> done ? DONE : CompletableFuture.runAsync(() -> onDisk(key, 0), workers));
+                .thenCompose(done -> done ? DONE : CompletableFuture.runAsync(() -> fetchIfSmall(key), workers));
+    }
+
+    private void fetchIfSmall(byte[] key) {
+        try {
+            ReadBudget.within(LargeReads.SMALL_BYTES, () -> onDisk(key, 0));
+        } catch (ReadBudget.ExceededException e) {
+            // it is read once, when there is room for it
+        }
     }
 
     /**
@@ -163,6 +209,19 @@ public final class KeyValueService {
      * @param reader runs the read, which may wait for the disk
      */
     public <T> CompletableFuture<T> whenFresh(ReadOptions options, Executor thread, Executor reader, Supplier<T> read) {
+        return afterBarrier(options, thread, reader, deadline -> CompletableFuture.completedFuture(read.get()));
+    }
+
+    /**
+     * The same for a read of records. If they have more bytes than the budget, it is repeated as one of the {@link LargeReads}.
+     */
+    <T> CompletableFuture<T> whenFresh(
+            ReadOptions options, Executor thread, Executor reader, long budget, Supplier<T> read) {
+        return afterBarrier(options, thread, reader, deadline -> large.run(budget, deadline, read));
+    }
+
+    private <T> CompletableFuture<T> afterBarrier(
+            ReadOptions options, Executor thread, Executor reader, Function<Deadline, CompletableFuture<T>> read) {
         if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
@@ -172,7 +231,7 @@ public final class KeyValueService {
                         Wait.BARRIER,
                         () -> barrier(options, deadline, thread)
                                 .thenCompose(confirmed -> minRevision(options, deadline)))
-                .thenApplyAsync(reached -> read.get(), reader)
+                .thenComposeAsync(reached -> read.apply(deadline), reader)
                 .whenComplete((done, failure) -> reads.release()));
     }
 
@@ -240,7 +299,12 @@ public final class KeyValueService {
     }
 
     private CompletableFuture<KvRead> lookUp(
-            byte[] key, ReadOptions options, long begun, Executor thread, @Nullable Throwable failure) {
+            byte[] key,
+            ReadOptions options,
+            long begun,
+            Deadline deadline,
+            Executor thread,
+            @Nullable Throwable failure) {
         if (failure != null) {
             TimedRequest.waited(thread, Wait.BARRIER, scheduler.nanoTime() - begun);
             return CompletableFuture.failedFuture(Threads.unwrap(failure));
@@ -258,13 +322,23 @@ public final class KeyValueService {
         }
         CompletableFuture<Read> read = found != null
                 ? CompletableFuture.completedFuture(found)
-                : CompletableFuture.supplyAsync(() -> onDisk(key, options.revision()), workers);
+                : DONE.thenComposeAsync(
+                        now -> large.run(LargeReads.SMALL_BYTES, deadline, () -> onDisk(key, options.revision())),
+                        workers);
         return read.thenApply(answer ->
                 new KvRead(answer.revision(), answer.record(), options.consistency(), staleness, clusterMillis()));
     }
 
     /** Looks a key up on this thread; null when that might take long. */
     private @Nullable Read tryLookUp(byte[] key) {
+        try {
+            return ReadBudget.<@Nullable Read>within(LargeReads.SMALL_BYTES, () -> lookUpIfQuick(key));
+        } catch (ReadBudget.ExceededException e) {
+            return null;
+        }
+    }
+
+    private @Nullable Read lookUpIfQuick(byte[] key) {
         boolean isQuick = diskLatency.isQuick();
         Read cached = store.isCached(key) || !isQuick ? fromStore(() -> store.tryRead(key, false)) : null;
         if (cached != null || !isQuick) { // a row may be cached, and its long value in a file

@@ -31,6 +31,9 @@ public final class ListService implements AutoCloseable {
     private static final int PAGE_THREADS = 2;
     private static final int MAX_LOCK_LISTS = 16;
 
+    /** The beginning of a long range, whose parts then take turns, is no large read. */
+    private static final long RANGE_BYTES = 1 << 20;
+
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final Store store;
@@ -60,7 +63,7 @@ public final class ListService implements AutoCloseable {
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
         Deadline deadline = deadline(options.timeout());
-        return keys.whenFresh(options, thread, pages, () -> {
+        return keys.whenFresh(options, thread, pages, LargeReads.SMALL_BYTES, () -> {
             Duration staleness = staleness(options);
             ListResult.Page page = request.detail() == Detail.COUNT
                     ? count(request, deadline)
@@ -122,12 +125,12 @@ public final class ListService implements AutoCloseable {
     /**
      * Reads what a filter wants of a range, however much that is.
      *
-     * @param first begins with it, on a thread that may wait for the disk; unless it fails, it sees to it that the reader is closed
+     * @param first begins with it, on a thread that may wait for the disk; is called again after {@link LargeReads} has ended it; unless it fails, it sees to it that the reader is closed
      */
     public <T> CompletableFuture<T> read(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
         Deadline deadline = deadline(options.timeout());
-        return keys.whenFresh(options, thread, pages, () -> {
+        return keys.whenFresh(options, thread, pages, RANGE_BYTES, () -> {
             HeldView view = keys.fromStore(store::hold);
             RangeReader reader = new RangeReader(this, pageCounts, view, range, filter, options.revision(), deadline);
             try {

@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Services;
+import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
@@ -32,6 +33,7 @@ public final class ServedCalls {
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),
                 new MonitorHandler(null, config.nodeId(), Runnable::run),
+                AnswerLimits.ofBackup(SystemScheduler.INSTANCE, config.http().idleTimeout()),
                 config);
     }
 }

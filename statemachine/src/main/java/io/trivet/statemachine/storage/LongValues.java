@@ -1,6 +1,7 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
@@ -43,6 +44,7 @@ public final class LongValues {
      * @throws StoreException when the value is missing
      */
     public KeyRecord record(byte[] row) {
+        spendFor(row);
         return RecordCodec.isValueApart(row) ? record(row, value(row)) : RecordCodec.decode(row);
     }
 
@@ -53,8 +55,14 @@ public final class LongValues {
 
     /** As {@link #record(byte[])}, but only what a range needs. */
     public RecordFields fields(byte[] row) {
+        spendFor(row);
         RecordFields fields = RecordCodec.fields(row);
         return RecordCodec.isValueApart(row) ? fields.withValue(value(row)) : fields;
+    }
+
+    /** Counts a row with its value against the thread's {@link ReadBudget}. */
+    public static void spendFor(byte[] row) {
+        ReadBudget.spend((long) row.length + (RecordCodec.isValueApart(row) ? RecordCodec.bytesApart(row) : 0));
     }
 
     /** A row with its value in it; null for none. */

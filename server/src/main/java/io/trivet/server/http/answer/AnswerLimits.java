@@ -1,19 +1,18 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.http.connection.TransferMemory;
 import java.time.Duration;
 
 /**
- * What answers of one kind share.
+ * What responses share.
  *
  * @param scheduler has the clock
  * @param unread for what clients have not read yet
  * @param patience how long a client may take nothing of an answer
  */
-public record AnswerLimits(Scheduler scheduler, TransferMemory unread, Duration patience) {
-    /** @param unreadBytes how much clients may have left unread, all together */
-    public AnswerLimits(Scheduler scheduler, long unreadBytes, Duration patience) {
-        this(scheduler, new TransferMemory(scheduler, unreadBytes), patience);
+public record AnswerLimits(Scheduler scheduler, ResponseMemory unread, Duration patience) {
+    /** For a backup. A node sends one at a time, from one buffer, so cutting it off would free nothing. */
+    public static AnswerLimits ofBackup(Scheduler scheduler, Duration patience) {
+        return new AnswerLimits(scheduler, new ResponseMemory(scheduler, Integer.MAX_VALUE), patience);
     }
 }

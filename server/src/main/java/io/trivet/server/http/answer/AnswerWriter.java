@@ -1,8 +1,11 @@
 package io.trivet.server.http.answer;
 
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.ClientConnection;
+import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpServerConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,7 +19,7 @@ import org.xnio.channels.StreamSinkChannel;
 /**
  * Writes one answer as fast as its client takes it, and cuts off a client that takes nothing for {@link AnswerLimits#patience}. Over HTTP/2 a
  * client can leave one stream unread while it goes on with others, so each answer has a limit of time of its own. Its end does not wait for that
- * of the request's body. Runs on the thread that sends the answer, and then on the connection's I/O thread. Does not block.
+ * of the request's body. Runs on the connection's I/O thread. Does not block.
  */
 final class AnswerWriter {
     static final long ANY_RATE = 0;
@@ -29,7 +32,18 @@ final class AnswerWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(AnswerWriter.class);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-    private static final Listener NO_LISTENER = () -> {};
+
+    /** The JDK copies all that it is given into direct memory, however little the socket takes, and keeps that memory. */
+    private static final int SLICE_BYTES = 256 << 10;
+
+    /** Every response over HTTP/2 waits until its thread has flushed it. One that waits for longer waits for its client. */
+    private static final Duration FIRST_CHECK = Duration.ofMillis(20);
+
+    /** A socket tells of room only when a third of its buffer is free, which takes a slow client long. So the writer tries. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    /** What Undertow holds for a waiting stream of HTTP/2: a buffer for a frame, and one for its header. */
+    private static final int STREAM_BYTES = 32 << 10;
 
     /** Makes the parts of an answer. */
     interface Listener {
@@ -38,6 +52,9 @@ final class AnswerWriter {
          * this is also called during a pause, when the client resets the stream.
          */
         void taken();
+
+        /** The client has taken so many more bytes. */
+        default void progressed(int bytes) {}
 
         /** The writer has ended the answer, or has cut it off. Called once at most. */
         default void ended() {}
@@ -60,6 +77,9 @@ final class AnswerWriter {
     /** Set while the writer waits for the client. */
     private XnioExecutor.@Nullable Key timer;
 
+    /** Set while a stream of HTTP/2 waits for its client. */
+    private TransferMemory.@Nullable Share buffers;
+
     /** @param minRate how many bytes a second the client has to read after {@link AnswerLimits#patience} */
     AnswerWriter(HttpServerExchange exchange, AnswerLimits limits, long minRate, Listener listener) {
         this.exchange = exchange;
@@ -67,20 +87,13 @@ final class AnswerWriter {
         this.minRate = minRate;
         this.listener = listener;
         this.channel = exchange.getResponseChannel();
-        channel.getWriteSetter()
-                .set(
-                        writable -> { // over HTTP/2 in place of the watch for a departure
-                            if (writeRest()) {
-                                listener.taken();
-                            }
-                        });
+        channel.getWriteSetter().set(writable -> goOn()); // over HTTP/2 in place of the watch for a departure
     }
 
-    /** Sends an answer that is whole. */
-    static void send(HttpServerExchange exchange, ByteBuffer body, AnswerLimits limits) {
-        AnswerWriter writer = new AnswerWriter(exchange, limits, ANY_RATE, NO_LISTENER);
-        writer.part = body;
-        writer.end();
+    private void goOn() {
+        if (writeRest()) {
+            listener.taken();
+        }
     }
 
     /**
@@ -99,6 +112,17 @@ final class AnswerWriter {
         writeRest();
     }
 
+    /** Writes the last part, and ends the answer. */
+    void end(ByteBuffer last) {
+        part = last;
+        end();
+    }
+
+    /** Lets go of the rest of the part. The listener hears when the client can take more. */
+    void dropPart() {
+        part = NOTHING;
+    }
+
     /** Writes what the client has not taken yet. Returns whether the next part may follow. */
     boolean writeRest() {
         if (isClosed) {
@@ -106,12 +130,13 @@ final class AnswerWriter {
         }
         try {
             while (part.hasRemaining()) {
-                int count = channel.write(part);
+                int count = writeSlice();
                 if (count == 0) {
                     awaitClient();
                     return false;
                 }
                 takenBytes += count;
+                listener.progressed(count);
                 stopTimer();
             }
             part = NOTHING;
@@ -133,6 +158,16 @@ final class AnswerWriter {
         listener.ended();
         exchange.endExchange();
         return false;
+    }
+
+    private int writeSlice() throws IOException {
+        ByteBuffer all = part;
+        int end = all.limit();
+        try {
+            return channel.write(all.limit(all.position() + Math.min(all.remaining(), SLICE_BYTES)));
+        } finally {
+            all.limit(end);
+        }
     }
 
     /**
@@ -163,13 +198,31 @@ final class AnswerWriter {
             return;
         } else if (timer == null) {
             waitsSince = limits.scheduler().nanoTime();
-            timer = IoThreads.after(exchange.getIoThread(), limits.patience(), this::timeOut);
+            checkAfter(FIRST_CHECK, limits.patience());
         }
         channel.resumeWrites();
     }
 
-    private void timeOut() {
-        fail(new IOException("the client took nothing for " + limits.patience().toMillis() + " ms"));
+    /** @param left how much of {@link AnswerLimits#patience} is left now */
+    private void checkAfter(Duration time, Duration left) {
+        timer = IoThreads.after(exchange.getIoThread(), time, () -> check(left.minus(time)));
+    }
+
+    private void check(Duration left) {
+        if (left.isNegative() || left.isZero()) {
+            fail(new IOException(
+                    "the client took nothing for " + limits.patience().toMillis() + " ms"));
+            return;
+        }
+        checkAfter(left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL, left);
+        if (exchange.getConnection() instanceof HttpServerConnection) {
+            if (part.hasRemaining() || isLastPart) {
+                goOn();
+            }
+        } else if (buffers == null) {
+            buffers = limits.unread().take(STREAM_BYTES, () -> Threads.execute(exchange.getIoThread(), this::cutOff));
+            ClientConnection.countStalled(exchange, 1);
+        }
     }
 
     /** There is nothing to write for now, so the writer does not wait for the client. */
@@ -183,6 +236,11 @@ final class AnswerWriter {
             timer.remove();
             timer = null;
             waitedNanos += limits.scheduler().nanoTime() - waitsSince;
+        }
+        if (buffers != null) {
+            buffers.giveBack();
+            buffers = null;
+            ClientConnection.countStalled(exchange, -1);
         }
     }
 

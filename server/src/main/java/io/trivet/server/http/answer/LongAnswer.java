@@ -10,6 +10,8 @@ import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     /** What a part may need until its length is known: it ends with a whole record. */
     private static final long MOST_BYTES = Body.Parts.BYTES + (2 << 20);
 
-    /** How soon to ask again for memory that others have. */
+    /** How soon to ask again for memory that others have. The pause doubles, up to {@link #MEMORY_TIME}. */
     private static final Duration MEMORY_RETRY = Duration.ofMillis(20);
 
     /** How long a part is kept of which the client takes nothing. */
@@ -36,7 +38,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private final HttpServerExchange exchange;
     private final XnioIoThread thread;
     private final Body.InParts body;
-    private final TransferMemory memory;
+    private final ResponseMemory memory;
     private final AnswerWriter writer;
 
     private TransferMemory.@Nullable Share share;
@@ -45,6 +47,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     /** The part that was forgotten, without its bytes; null if none was. */
     private @Nullable Forgotten forgotten;
 
+    private Duration retry = MEMORY_RETRY;
     private boolean isMaking;
     private boolean isClosed;
 
@@ -85,6 +88,13 @@ final class LongAnswer implements AnswerWriter.Listener {
         }
     }
 
+    @Override
+    public void progressed(int bytes) {
+        if (share != null) {
+            share.progressed(bytes);
+        }
+    }
+
     private void next() {
         giveBack();
         if (isClosed) {
@@ -98,14 +108,14 @@ final class LongAnswer implements AnswerWriter.Listener {
 
     /** Runs on the executor, so that the most that a part may need is taken for few of them at a time, and for a moment. */
     private void make() {
-        TransferMemory.Share taken = memory.tryTake(MOST_BYTES, () -> Threads.execute(thread, writer::cutOff));
+        TransferMemory.Share taken = memory.tryTakeForPart(MOST_BYTES, () -> Threads.execute(thread, writer::cutOff));
         if (taken == null) {
-            Threads.execute(thread, () -> IoThreads.after(thread, MEMORY_RETRY, this::next));
+            Threads.execute(thread, this::awaitMemory);
             return;
         }
         try {
             byte[] next = body.parts().next();
-            taken.grow(next == null ? 0 : next.length);
+            taken.resize(next == null ? 0 : next.length);
             Threads.execute(thread, () -> made(next, taken));
         } catch (RuntimeException | Error e) {
             taken.giveBack();
@@ -113,10 +123,16 @@ final class LongAnswer implements AnswerWriter.Listener {
         }
     }
 
+    private void awaitMemory() {
+        IoThreads.after(thread, retry, this::next);
+        retry = Collections.min(List.of(retry.multipliedBy(2), MEMORY_TIME));
+    }
+
     private void made(byte @Nullable [] next, TransferMemory.Share taken) {
         isMaking = false;
         RequestLoad.endPhase(exchange, Wait.STORE);
         share = taken;
+        retry = MEMORY_RETRY;
         if (isClosed) {
             giveBack();
             closeParts();
@@ -151,7 +167,7 @@ final class LongAnswer implements AnswerWriter.Listener {
                 watch(part, part.remaining());
             } else if (body.parts().back()) {
                 forgotten = new Forgotten(part.limit(), part.position());
-                part.position(part.limit());
+                writer.dropPart();
                 giveBack();
             }
         });

@@ -86,6 +86,9 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
             }
             AnswerWriter begun = writer(); // before the source is asked again: from here on the status is fixed
             byte[] message = isShort(next.length) ? together(next) : next;
+            if (following == null) {
+                count(message);
+            }
             sent += message.length;
             if (!begun.write(ByteBuffer.wrap(message))) {
                 return;

@@ -1,14 +1,12 @@
 package io.trivet.server.http.answer;
 
-import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpAttachments;
 import io.undertow.server.protocol.http.HttpServerConnection;
@@ -18,26 +16,18 @@ import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends answers, on any thread, once for each exchange. */
 public final class Responder {
-    /** Smaller answers are not counted, as the limit of connections bounds them. */
-    private static final int SMALL_BYTES = 4096;
-
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final byte[] NOTHING = {};
 
     private final AnswerLimits limits;
-    private final AnswerLimits partLimits;
     private final LastingAnswers lasting;
 
-    /**
-     * @param limits of answers that are in memory as a whole
-     * @param partLimits of long answers, of which one part is in memory, and there is always more to send
-     */
-    public Responder(AnswerLimits limits, AnswerLimits partLimits, LastingAnswers lasting) {
+    public Responder(AnswerLimits limits, LastingAnswers lasting) {
         this.limits = limits;
-        this.partLimits = partLimits;
         this.lasting = lasting;
     }
 
@@ -47,33 +37,41 @@ public final class Responder {
     }
 
     /**
+     * Counts a response that waits for this node before it is sent, such as for the audit log.
+     *
+     * @return takes it or its replacement, once, and passes that on
+     */
+    public Consumer<Response> countUntilSent(Response response, Consumer<Response> send) {
+        int bytes = bytesInMemory(response.body());
+        if (bytes <= ResponseMemory.TINY_BYTES) {
+            return send;
+        }
+        TransferMemory.Share share = limits.unread().take(bytes, () -> {});
+        share.settle(bytes); // its client is not to blame
+        return sent -> {
+            share.giveBack();
+            send.accept(sent);
+        };
+    }
+
+    /**
      * Starts to send an answer. Does not block.
      *
      * @param write whether the request may have changed data
      * @param errors tells the client that there is no memory for the answer
      */
     public void send(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
-        int bytes = bytesInMemory(response.body());
-        if (bytes > SMALL_BYTES) {
-            Runnable cutOff = () -> {
-                if (!exchange.isComplete()) { // the connection may serve the next request by now
-                    ClientConnection.cutOff(exchange, Connectors.getConduitSinkChannel(exchange));
-                }
-            };
-            TransferMemory.Share share =
-                    limits.unread().tryTake(bytes, () -> Threads.execute(exchange.getIoThread(), cutOff));
-            if (share == null) {
-                write(
-                        exchange,
-                        errors.response(write ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write));
-                return;
-            }
-            exchange.addExchangeCompleteListener((done, next) -> {
-                share.giveBack();
-                next.proceed();
-            });
+        int bytes = exchange.getRequestMethod().equals(Methods.HEAD) ? 0 : bytesInMemory(response.body());
+        boolean hasWritten = write && !Request.onlyReads(exchange);
+        WholeAnswer whole = new WholeAnswer(exchange, limits);
+        if (bytes <= ResponseMemory.TINY_BYTES || whole.reserve(bytes, hasWritten)) {
+            write(exchange, response, whole);
+        } else {
+            write(
+                    exchange,
+                    errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write),
+                    whole);
         }
-        write(exchange, response);
     }
 
     private static int bytesInMemory(@Nullable Body body) {
@@ -82,7 +80,7 @@ public final class Responder {
                 : body instanceof Body.WithTrailers message ? message.bytes().length : 0;
     }
 
-    private void write(HttpServerExchange exchange, Response response) {
+    private void write(HttpServerExchange exchange, Response response, WholeAnswer answer) {
         exchange.setStatusCode(response.status());
         response.headers()
                 .forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
@@ -95,7 +93,7 @@ public final class Responder {
         Body body = response.body();
         if (body == null) {
             if (isHttp2 && !exchange.isRequestComplete()) {
-                AnswerWriter.send(exchange, NOTHING, limits);
+                answer.send(NOTHING);
             } else {
                 exchange.endExchange();
             }
@@ -109,14 +107,14 @@ public final class Responder {
         }
         if (exchange.getRequestMethod().equals(Methods.HEAD)) {
             exchange.endExchange();
-        } else if (body instanceof Body.Whole whole && isHttp2) {
-            AnswerWriter.send(exchange, ByteBuffer.wrap(whole.bytes()), limits);
+        } else if (body instanceof Body.Whole whole && (isHttp2 || whole.bytes().length > ResponseMemory.TINY_BYTES)) {
+            answer.send(whole.bytes());
         } else if (body instanceof Body.WithTrailers message) {
             putTrailers(exchange, message.trailers());
-            AnswerWriter.send(exchange, ByteBuffer.wrap(message.bytes()), limits);
+            answer.send(message.bytes());
         } else if (body instanceof Body.InParts parts) {
             putTrailers(exchange, parts.trailers());
-            LongAnswer.send(exchange, parts, partLimits);
+            LongAnswer.send(exchange, parts, limits);
         } else if (body instanceof Body.Whole whole) {
             exchange.getResponseSender().send(ByteBuffer.wrap(whole.bytes()));
         } else if (body instanceof Body.Pushed pushed) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Sender {
     /** Shorter messages do not count as unread. */
-    static final int SHORT_BYTES = 4096;
+    static final int SHORT_BYTES = ResponseMemory.TINY_BYTES;
 
     /** The messages of one answer. Called on the connection's I/O thread, and must not block. */
     public interface Source {
@@ -83,7 +83,32 @@ public abstract class Sender {
         return share != null;
     }
 
-    final boolean hasReserved() {
+    /** The same for a source that can wait for the memory. */
+    public final boolean reserveIfSpare(int bytes) {
+        if (bytes <= SHORT_BYTES) {
+            return true;
+        }
+        share = limits.unread().tryTakeForPart(bytes, () -> execute(this::cutOff));
+        return share != null;
+    }
+
+    /** Counts a message at its real length, which may be far above what was reserved. */
+    protected final void count(byte[] message) {
+        if (share != null) {
+            share.resize(message.length);
+        } else if (message.length > 2 * SHORT_BYTES) { // short ones are sent together
+            share = limits.unread().take(message.length, () -> execute(this::cutOff));
+        }
+    }
+
+    /** The client has taken so many more bytes. */
+    public final void progressed(int bytes) {
+        if (share != null) {
+            share.progressed(bytes);
+        }
+    }
+
+    protected final boolean hasReserved() {
         return share != null;
     }
 

@@ -55,6 +55,9 @@ public final class ClientConnection {
     private volatile boolean isSentAway;
     private volatile boolean isAskedWhetherItKnows;
 
+    /** How many responses over HTTP/2 wait for the client. Used on the I/O thread. */
+    private int stalled;
+
     /** When the client was last known to be there. */
     private long heardAt;
 
@@ -243,6 +246,18 @@ public final class ClientConnection {
     /** How many requests over HTTP/2 are not answered to their end. */
     int unanswered() {
         return streams.unanswered();
+    }
+
+    /** A response over HTTP/2 has begun (1) or ceased (-1) to wait for its client. */
+    public static void countStalled(HttpServerExchange exchange, int change) {
+        ClientConnection client = exchange.getConnection().getAttachment(KEY);
+        if (client != null) {
+            client.stalled += change;
+        }
+    }
+
+    boolean hasStalled() {
+        return stalled > 0;
     }
 
     /** How many requests over HTTP/2 were cancelled of late; 0 once the connection ends. */

@@ -62,6 +62,7 @@ public final class ClientConnections {
     private final @Nullable TlsConnections tls;
     private final HttpOpenListener undertow;
     private final int bufferBytes;
+    private final BooleanSupplier isMemoryFull;
     private final Throttle warnings;
 
     /** Also some that are closed by now. */
@@ -78,18 +79,21 @@ public final class ClientConnections {
      * @param tls null for connections without
      * @param undertow serves the connections
      * @param bufferBytes the size of Undertow's buffers
+     * @param isMemoryFull whether unread responses have all their memory; then a client that has some gets no further stream
      */
     public ClientConnections(
             Scheduler scheduler,
             NodeConfig.Http http,
             @Nullable TlsConnections tls,
             HttpOpenListener undertow,
-            int bufferBytes) {
+            int bufferBytes,
+            BooleanSupplier isMemoryFull) {
         this.scheduler = scheduler;
         this.http = http;
         this.tls = tls;
         this.undertow = undertow;
         this.bufferBytes = bufferBytes;
+        this.isMemoryFull = isMemoryFull;
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 
@@ -178,7 +182,7 @@ public final class ClientConnections {
             client.speaksGrpc();
         }
         boolean isLeft = isGrpc && isStopping;
-        if (isLeft || client.unanswered() > MAX_STREAMS) {
+        if (isLeft || client.unanswered() > MAX_STREAMS || (client.hasStalled() && isMemoryFull.getAsBoolean())) {
             client.refuse(exchange);
             if (isLeft) {
                 client.bidFarewell();

@@ -18,7 +18,11 @@ public final class TransferMemory {
 
     private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
+    /** A transfer that tells of its progress begins anew after so many bytes: 64 KiB for each second of {@link #PATIENCE}. */
+    private static final int PROGRESS_BYTES = 128 << 10;
+
     private final Scheduler scheduler;
+    private final long minBytesPerSecond;
     private final long limit;
 
     /** Those that wait for their clients, the oldest first. */
@@ -28,8 +32,18 @@ public final class TransferMemory {
 
     /** @param limit in bytes */
     public TransferMemory(Scheduler scheduler, long limit) {
+        this(scheduler, limit, MIN_BYTES_PER_SECOND);
+    }
+
+    private TransferMemory(Scheduler scheduler, long limit, long minBytesPerSecond) {
         this.scheduler = scheduler;
         this.limit = limit;
+        this.minBytesPerSecond = minBytesPerSecond;
+    }
+
+    /** For transfers that call {@link Share#progressed}. They get no extra time for their size. */
+    public static TransferMemory byProgress(Scheduler scheduler, long limit) {
+        return new TransferMemory(scheduler, limit, Long.MAX_VALUE);
     }
 
     /**
@@ -38,45 +52,64 @@ public final class TransferMemory {
      * @param cutOff ends the transfer, later and on another thread
      * @return null if others have too much of it
      */
-    public synchronized @Nullable Share tryTake(long bytes, Runnable cutOff) {
-        if (!isFree(bytes)) {
-            cutOffSlow(bytes);
-        }
-        if (!isFree(bytes)) {
-            return null;
-        }
+    public @Nullable Share tryTake(long bytes, Runnable cutOff) {
+        return tryTake(bytes, Math.max(0, limit - bytes), cutOff); // one above the limit has its turn when it is alone
+    }
+
+    /**
+     * The same with a limit of its own.
+     *
+     * @param others how many bytes the other transfers may have
+     */
+    public synchronized @Nullable Share tryTake(long bytes, long others, Runnable cutOff) {
+        return reduceTo(others) ? add(bytes, cutOff) : null;
+    }
+
+    /** Takes memory that is in use already, even above the limit. */
+    public synchronized Share take(long bytes, Runnable cutOff) {
+        reduceTo(limit - bytes);
+        return add(bytes, cutOff);
+    }
+
+    private Share add(long bytes, Runnable cutOff) {
         used += bytes;
         Share share = new Share(bytes, cutOff, scheduler.nanoTime());
         waiting.add(share);
         return share;
     }
 
-    /** One that is larger than the limit has its turn when it is alone. */
-    private boolean isFree(long bytes) {
-        return used == 0 || used + bytes <= limit;
-    }
-
-    private void cutOffSlow(long bytes) {
+    /** Cuts off slow transfers until at most so many bytes are used. Returns whether that was enough. */
+    public synchronized boolean reduceTo(long bytes) {
+        if (used <= bytes) {
+            return true;
+        }
         long now = scheduler.nanoTime();
         Iterator<Share> oldest = waiting.iterator();
-        while (!isFree(bytes) && oldest.hasNext()) {
+        while (used > bytes && oldest.hasNext()) {
             Share share = oldest.next();
-            if (now - share.since <= PATIENCE.toNanos()) {
-                return;
-            }
-            if (now - share.since > PATIENCE.toNanos() + TimeUnit.SECONDS.toNanos(share.bytes) / MIN_BYTES_PER_SECOND) {
+            long late = now - share.since - PATIENCE.toNanos();
+            if (late <= 0) {
+                break;
+            } else if (late > TimeUnit.SECONDS.toNanos(share.bytes) / minBytesPerSecond) {
                 oldest.remove();
                 share.free();
                 share.cutOff.run();
             }
         }
+        return used <= bytes;
+    }
+
+    /** In bytes. */
+    public synchronized long used() {
+        return used;
     }
 
     /** The memory of one transfer. */
     public final class Share {
         private long bytes;
         private final Runnable cutOff;
-        private final long since;
+        private long since;
+        private long progress;
         private boolean isFreed;
 
         private Share(long bytes, Runnable cutOff, long since) {
@@ -93,11 +126,32 @@ public final class TransferMemory {
         public boolean settle(long size) {
             synchronized (TransferMemory.this) {
                 waiting.remove(this);
+                resize(size);
+                return !isFreed;
+            }
+        }
+
+        /** Says how many bytes the transfer really has, whatever the limit. */
+        public void resize(long size) {
+            synchronized (TransferMemory.this) {
                 if (!isFreed) {
                     used += size - bytes;
                     bytes = size;
                 }
-                return !isFreed;
+            }
+        }
+
+        /** The client has taken so many more bytes. One thread at a time. */
+        public void progressed(long count) {
+            progress += count;
+            if (progress >= PROGRESS_BYTES) {
+                progress = 0;
+                synchronized (TransferMemory.this) {
+                    if (waiting.remove(this)) {
+                        since = scheduler.nanoTime();
+                        waiting.add(this);
+                    }
+                }
             }
         }
 
@@ -108,16 +162,11 @@ public final class TransferMemory {
          */
         public boolean grow(long size) {
             synchronized (TransferMemory.this) {
-                long more = size - bytes;
-                boolean isAlone = used == bytes;
-                if (!isAlone && !isFree(more)) {
-                    cutOffSlow(more);
-                }
-                if (isFreed || !(isAlone || isFree(more))) {
+                boolean fits = used == bytes || reduceTo(Math.max(0, limit - (size - bytes)));
+                if (isFreed || !fits) {
                     return false;
                 }
-                used += more;
-                bytes = size;
+                resize(size);
                 return true;
             }
         }

@@ -45,21 +45,19 @@ public final class EtcdApi {
     /** What a message has beside keys and values. */
     static final int REST = 4096;
 
-    /** Of streams, in long messages. */
-    private static final long UNREAD_BYTES = 64 << 20;
-
     private EtcdApi() {}
 
     public static List<EtcdMethod> methods(
-            Services services, Authenticator authenticator, CallMetrics metrics, BodyLimits bodies, NodeConfig config) {
+            Services services,
+            Authenticator authenticator,
+            CallMetrics metrics,
+            BodyLimits bodies,
+            AnswerLimits answers,
+            NodeConfig config) {
         ClusterService cluster = services.cluster();
         EtcdWrites writes = new EtcdWrites(new ClientWrites(services.keys(), services.leases()), cluster);
         AnswerHeaders headers = new AnswerHeaders(cluster);
-        EtcdMethods methods = new EtcdMethods(
-                new AnswerLimits(
-                        services.scheduler(), UNREAD_BYTES, config.http().idleTimeout()),
-                bodies,
-                metrics);
+        EtcdMethods methods = new EtcdMethods(answers, bodies, metrics);
         new KvCalls(services, writes, headers, config).addTo(methods, config.limits());
         new WatchCalls(services, headers, config.raft().maxStalenessForEtcdWatches()).addTo(methods, config.limits());
         new LeaseCalls(services, writes, headers).addTo(methods);

@@ -166,7 +166,11 @@ final class KvCalls {
     }
 
     private CompletableFuture<TxnResponse> transact(Request request, TxnRequest asked) {
-        return writes.transact(request, new Transactions(request).transaction(asked))
+        Command.Transaction transaction = new Transactions(request).transaction(asked);
+        if (!transaction.isWrite()) {
+            request.setOnlyReads();
+        }
+        return writes.transact(request, transaction)
                 .thenApply(done -> TransactionAnswer.of(done, headers.at(done.revision())));
     }
 

@@ -254,7 +254,7 @@ public final class ErrorAnswers {
 
     /** A read whose answer does not fit into memory beside those that clients have not taken. */
     public static ProblemException answersPending() {
-        return overloaded("clients have not taken too many bytes of answers of this node");
+        return overloaded(FailureException.UNREAD_RESPONSES);
     }
 
     /** The same for a write, which was done: a 503 would tell the client to repeat it. */

@@ -25,6 +25,7 @@ public final class Request {
     /** Where a request has it, it stands for the I/O thread. */
     public static final AttachmentKey<TimedRequest> THREAD = AttachmentKey.create(TimedRequest.class);
 
+    private static final AttachmentKey<Boolean> ONLY_READS = AttachmentKey.create(Boolean.class);
     private static final int REVISION_DIGITS = 20;
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
     private static final Duration MAX_WAIT = Duration.ofSeconds(60);
@@ -89,6 +90,16 @@ public final class Request {
     public Executor executor() {
         TimedRequest thread = exchange.getAttachment(THREAD);
         return thread == null ? exchange.getIoThread() : thread;
+    }
+
+    /** Says that the request changes nothing, although its route may. Then it can still be refused once it has its result. */
+    public void setOnlyReads() {
+        exchange.putAttachment(ONLY_READS, true);
+    }
+
+    /** Whether {@link #setOnlyReads} was called. */
+    public static boolean onlyReads(HttpServerExchange exchange) {
+        return exchange.getAttachment(ONLY_READS) != null;
     }
 
     public boolean isPut() {

@@ -49,7 +49,7 @@ public final class SnapshotCall {
     public SnapshotCall(Services services, Duration idleTimeout) {
         this.backups = services.backups();
         this.cluster = services.cluster();
-        this.limits = new AnswerLimits(services.scheduler(), 0, idleTimeout);
+        this.limits = AnswerLimits.ofBackup(services.scheduler(), idleTimeout);
     }
 
     public void addTo(EtcdMethods methods) {

@@ -4,6 +4,7 @@ import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.RequestEnd;
+import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.websockets.core.WebSocketCallback;
 import io.undertow.websockets.core.WebSocketChannel;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.IoUtils;
+import org.xnio.XnioExecutor;
 
 /**
  * Makes a request's connection a WebSocket, and sends each line of a source as one frame of text, without its line break. The connection's write
@@ -27,10 +29,15 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
     /** How long a client may take to close its side once the WebSocket is closed. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
+
     private final WebSocketReceiver receiver;
 
     /** Null until the handshake is over. */
     private @Nullable WebSocketChannel channel;
+
+    /** Set while a long message is sent. */
+    private XnioExecutor.@Nullable Key timer;
 
     private boolean isSending;
     private boolean isClosed;
@@ -72,7 +79,12 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
             byte[] line = source.hasEnded() ? null : source.next();
             if (line != null && line.length > 0) {
                 isSending = true;
-                WebSockets.sendText(ByteBuffer.wrap(line, 0, line.length - 1), channel, this);
+                count(line);
+                ByteBuffer text = ByteBuffer.wrap(line, 0, line.length - 1);
+                if (hasReserved()) {
+                    follow(text, 0);
+                }
+                WebSockets.sendText(text, channel, this);
             } else if (source.hasEnded()) {
                 channel.sendClose(); // without a code, which Vitastor would take for a message
                 cutOffAfter(FAREWELL);
@@ -82,11 +94,27 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
         }
     }
 
+    /** Undertow tells only when a message is sent to its end. */
+    private void follow(ByteBuffer text, int before) {
+        timer = IoThreads.after(exchange.getIoThread(), PROGRESS_INTERVAL, () -> {
+            progressed(text.position() - before);
+            follow(text, text.position());
+        });
+    }
+
+    private void endMessage() {
+        if (timer != null) {
+            timer.remove();
+            timer = null;
+        }
+        giveBack();
+    }
+
     /** The socket has taken the message. */
     @Override
     public void complete(WebSocketChannel to, @Nullable Void ignored) {
         isSending = false;
-        giveBack();
+        endMessage();
         wake();
     }
 
@@ -104,7 +132,7 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
     private void close() {
         isClosed = true;
         receiver.close();
-        giveBack();
+        endMessage();
         source.closed();
     }
 }

@@ -107,7 +107,8 @@ class AnswerWriterTest {
         private final AnswerWriter writer;
 
         OnePart(HttpServerExchange exchange) {
-            writer = new AnswerWriter(exchange, new AnswerLimits(scheduler, 0, patience), AnswerWriter.MIN_RATE, this);
+            writer =
+                    new AnswerWriter(exchange, AnswerLimits.ofBackup(scheduler, patience), AnswerWriter.MIN_RATE, this);
         }
 
         void send() {

@@ -223,9 +223,8 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     public byte @Nullable [] next() {
         Message next = status == null ? call.next() : null;
         if (next != null) {
-            byte[] message = format.encode(next);
-            if (sender.reserve(message.length)) {
-                return message;
+            if (sender.reserve(next.getSerializedSize())) {
+                return format.encode(next);
             }
             status = EtcdErrors.TOO_MANY_PENDING; // the client has taken nothing of it, and asks anew
         }

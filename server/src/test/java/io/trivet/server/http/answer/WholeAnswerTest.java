@@ -1,0 +1,90 @@
+package io.trivet.server.http.answer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.http.connection.TransferMemory;
+import io.undertow.Undertow;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.SameThreadExecutor;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.xnio.Options;
+
+/** Which clients are cut off when others need the memory. The test moves the clock. */
+class WholeAnswerTest {
+    private static final int MIB = 1 << 20;
+
+    /** Many times what the sockets' buffers hold, and all that a large response may have. */
+    private static final int BYTES = 7 * MIB;
+
+    private static final int BUFFER_BYTES = 16 << 10;
+
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final ResponseMemory memory = new ResponseMemory(scheduler, 8 * MIB);
+    private final Undertow server = Undertow.builder()
+            .addHttpListener(0, "127.0.0.1")
+            .setIoThreads(1)
+            .setSocketOption(Options.SEND_BUFFER, BUFFER_BYTES)
+            .setHandler(exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> send(exchange)))
+            .build();
+    private final Socket client = new Socket();
+
+    @BeforeEach
+    void start() throws IOException {
+        server.start();
+        client.setReceiveBufferSize(BUFFER_BYTES);
+        client.setSoTimeout(30_000);
+        client.connect((InetSocketAddress) server.getListenerInfo().get(0).getAddress());
+        client.getOutputStream()
+                .write("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        server.stop();
+    }
+
+    @Test
+    void when_aClientIsSlowButReads_then_itGetsEverything() throws IOException {
+        for (int i = 0; i < 6; i++) {
+            client.getInputStream().skipNBytes(MIB);
+            scheduler.advance(TransferMemory.PATIENCE);
+            assertFalse(memory.hasRoom(MIB));
+            assertTrue(memory.hasRoom(20_000));
+        }
+        assertTrue(rest() > MIB);
+    }
+
+    @Test
+    void when_aClientStops_then_itIsCutOffOnceOthersNeedItsMemory() throws IOException {
+        client.getInputStream().skipNBytes(MIB);
+        do { // until the sockets' buffers are full too
+            scheduler.advance(TransferMemory.PATIENCE.plusMillis(1));
+            assertEquals(BYTES, memory.used());
+        } while (!memory.hasRoom(MIB));
+        assertEquals(0, memory.used());
+        assertTrue(rest() < BYTES - MIB);
+    }
+
+    private void send(HttpServerExchange exchange) {
+        WholeAnswer answer = new WholeAnswer(exchange, new AnswerLimits(scheduler, memory, Duration.ofMinutes(1)));
+        exchange.setResponseContentLength(BYTES);
+        assertTrue(answer.reserve(BYTES, false));
+        answer.send(new byte[BYTES]);
+    }
+
+    private long rest() throws IOException {
+        return client.getInputStream().transferTo(OutputStream.nullOutputStream());
+    }
+}
