@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +111,34 @@ class ProbesTest {
                         client.send(request, HttpResponse.BodyHandlers.discarding())
                                 .statusCode(),
                         expected.getKey());
+            }
+        }
+    }
+
+    /** They send nothing, half a request, or half a body. The probe would otherwise wait behind all of them. */
+    @Test
+    void when_connectionsToTheProbesAreSilent_then_theyGiveWay() throws Exception {
+        int port = FreePorts.some(1).get(0);
+        List<String> beginnings =
+                List.of("", "GET /livez HTTP/1.1\r\nHo", "GET /livez HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n");
+        List<Socket> silent = new ArrayList<>();
+        try (TestNode node = new TestNode(folder, "http.probe_listen=127.0.0.1:" + port)) {
+            node.awaitReady();
+            for (int i = 0; i < 600; i++) {
+                silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
+                silent.get(i).getOutputStream().write(beginnings.get(i % 3).getBytes(StandardCharsets.US_ASCII));
+            }
+            HttpRequest probe = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/livez"))
+                    .timeout(Duration.ofSeconds(30))
+                    .build();
+            assertEquals(
+                    200,
+                    HttpClient.newHttpClient()
+                            .send(probe, HttpResponse.BodyHandlers.discarding())
+                            .statusCode());
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
             }
         }
     }

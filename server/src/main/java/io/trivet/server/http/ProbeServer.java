@@ -3,6 +3,7 @@ package io.trivet.server.http;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.connection.ProbeConnections;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Parameters;
@@ -29,12 +30,12 @@ import org.xnio.channels.AcceptingChannel;
 
 /** The listener of {@code http.probe_listen}: probes and metrics alone, without TLS and without a token. Runs on the clients' I/O threads. */
 final class ProbeServer implements HttpHandler {
-    private static final int MAX_CONNECTIONS = 32;
+    /** With those that have given way, and that their threads have yet to close. */
+    private static final int MAX_ACCEPTED = 2 * ProbeConnections.MAX;
+
     private static final int BUFFER_BYTES = 4 << 10;
 
-    /** So that silent connections soon make room. */
-    private static final int IDLE_MILLIS = 5_000;
-
+    private final ProbeConnections connections = new ProbeConnections();
     private final NodeConfig config;
     private final MetricsHandler metrics;
     private volatile RouteIndex routes;
@@ -56,14 +57,15 @@ final class ProbeServer implements HttpHandler {
                 OptionMap.builder()
                         .set(UndertowOptions.MAX_HEADER_SIZE, 4 * BUFFER_BYTES)
                         .set(UndertowOptions.MAX_ENTITY_SIZE, (long) BUFFER_BYTES)
-                        .set(UndertowOptions.IDLE_TIMEOUT, IDLE_MILLIS)
-                        .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, IDLE_MILLIS)
                         .getMap());
         opened.setRootHandler(this);
         AcceptingChannel<StreamConnection> listener = threads.listen(
                 new InetSocketAddress(address.host(), address.port()),
-                HttpServer.socketOptions(MAX_CONNECTIONS),
-                opened::handleEvent);
+                HttpServer.socketOptions(MAX_ACCEPTED),
+                connection -> {
+                    connections.add(connection);
+                    opened.handleEvent(connection);
+                });
         listener.resumeAccepts();
         return listener;
     }
@@ -71,6 +73,7 @@ final class ProbeServer implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) {
         exchange.setPersistent(false);
+        connections.setHandled(exchange, true);
         exchange.dispatch(
                 SameThreadExecutor.INSTANCE,
                 () -> call(exchange)
@@ -101,7 +104,8 @@ final class ProbeServer implements HttpHandler {
         }
     }
 
-    private static void send(HttpServerExchange exchange, Response response) {
+    private void send(HttpServerExchange exchange, Response response) {
+        connections.setHandled(exchange, false);
         exchange.setStatusCode(response.status());
         response.headers()
                 .forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));

@@ -1,0 +1,70 @@
+package io.trivet.server.http.connection;
+
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.transport.IoThreads;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpServerConnection;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.xnio.IoUtils;
+import org.xnio.StreamConnection;
+import org.xnio.XnioExecutor;
+
+/**
+ * The connections of the probe listener. A probe asks at once and is gone within moments, so a new connection never waits: the oldest one gives
+ * way, and one whose request is being handled does so last. Thread-safe.
+ */
+public final class ProbeConnections {
+    /** How many connections may stay. */
+    public static final int MAX = 32;
+
+    /** For the request and its response together. Prometheus waits as long. */
+    private static final Duration LIFETIME = Duration.ofSeconds(10);
+
+    /** The oldest first. Also some that are closed by now. */
+    private final Map<StreamConnection, Place> open = new LinkedHashMap<>();
+
+    private static final class Place {
+        final StreamConnection connection;
+        final XnioExecutor.Key expiry;
+        boolean isHandled;
+
+        Place(StreamConnection connection) {
+            this.connection = connection;
+            this.expiry = IoThreads.after(connection.getIoThread(), LIFETIME, this::close);
+        }
+
+        void close() {
+            Threads.execute(connection.getIoThread(), () -> IoUtils.safeClose(connection));
+        }
+    }
+
+    /** Takes a connection that was accepted. */
+    public synchronized void add(StreamConnection connection) {
+        if (open.size() == MAX) {
+            Place leaving = first(place -> !place.connection.isOpen())
+                    .or(() -> first(place -> !place.isHandled))
+                    .or(() -> first(place -> true))
+                    .orElseThrow();
+            open.remove(leaving.connection);
+            leaving.expiry.remove();
+            leaving.close();
+        }
+        open.put(connection, new Place(connection));
+    }
+
+    private Optional<Place> first(Predicate<Place> which) {
+        return open.values().stream().filter(which).findFirst();
+    }
+
+    /** Says whether a connection waits for this node, rather than for its client. */
+    public synchronized void setHandled(HttpServerExchange exchange, boolean isHandled) {
+        Place place = open.get(((HttpServerConnection) exchange.getConnection()).getChannel());
+        if (place != null) {
+            place.isHandled = isHandled;
+        }
+    }
+}
