@@ -188,7 +188,7 @@ public final class Node implements AutoCloseable {
         Retention retention = opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
         Expiry expiry = opened(new Expiry(scheduler, raft.log(), store, metrics));
         ClusterService cluster = new ClusterService(
-                scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store);
+                scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store, raft::hang);
         AtomicBoolean closing = new AtomicBoolean();
         FatalErrorHandler whileServing = (message, cause) -> {
             // A read that is late during a stop finds the store closed.

@@ -151,6 +151,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         private final TimerThread timer;
         private final TimerThread memberThread;
         private final TimerThread diskThread;
+        private final TimerThread idleDiskThread;
         private final AppliedFile appliedFile;
         private final MemberNetwork network;
         private final RaftStorage storage;
@@ -181,6 +182,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer = scheduler.timer("trivet-raft-timer");
             memberThread = scheduler.timer("trivet-raft-members");
             diskThread = scheduler.timer("trivet-disk-monitor");
+            idleDiskThread = scheduler.timer("trivet-idle-disk");
             appliedFile = new AppliedFile(scheduler, folder.raft());
             peers = new PeerService(config, folder);
             network = new MemberNetwork(scheduler, config, clients, tls, peers);
@@ -375,11 +377,13 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     config.storage().repairs(),
                     diskThread);
             diskThread.repeat(DiskMonitor.INTERVAL, monitor::check);
+            idleDiskThread.every(IdleDiskCheck.INTERVAL, IdleDiskCheck.of(storage.health(), folder.raft()));
         }
 
         void close() {
             timer.close();
             diskThread.close();
+            idleDiskThread.close();
             if (soundness != null) {
                 soundness.close();
             }

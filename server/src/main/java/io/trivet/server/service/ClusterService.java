@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ public final class ClusterService {
     private final Takeovers takeovers;
     private final Executor workers;
     private final Store store;
+    private final Supplier<String> hang;
 
     /** Guarded by this. */
     private @Nullable CompletableFuture<Boolean> space;
@@ -53,6 +55,7 @@ public final class ClusterService {
     private long spaceAskedAt;
     private volatile boolean stopping;
 
+    /** @param hang what hangs on this node's disk; empty when nothing does */
     public ClusterService(
             Scheduler scheduler,
             NodeConfig config,
@@ -60,7 +63,8 @@ public final class ClusterService {
             ClusterAdmin cluster,
             Takeovers takeovers,
             Executor workers,
-            Store store) {
+            Store store,
+            Supplier<String> hang) {
         this.scheduler = scheduler;
         this.config = config;
         this.log = log;
@@ -68,6 +72,7 @@ public final class ClusterService {
         this.takeovers = takeovers;
         this.workers = workers;
         this.store = store;
+        this.hang = hang;
     }
 
     public String clusterId() {
@@ -216,11 +221,15 @@ public final class ClusterService {
 
     /**
      * Whether this node serves linearizable reads right now: its last confirmed read-index round is no older than the
-     * probe's period allows.
+     * probe's period allows, and its disk does not hang.
      */
     public Health readiness() {
         if (stopping) {
             return new Health(false, "not ready: shutting down");
+        }
+        String hangs = hang.get();
+        if (!hangs.isEmpty()) { // reads are still confirmed then, unless others write
+            return new Health(false, "not ready: " + hangs);
         }
         Duration staleness = log.staleness();
         Duration allowed = config.raft().maxStalenessForReadiness();

@@ -36,6 +36,7 @@ public final class DiskHealth {
     private final Stopwatch log;
     private final Stopwatch vote;
     private final Stopwatch apply;
+    private final Stopwatch idle;
     private final Set<Stopwatch> rereads = ConcurrentHashMap.newKeySet();
     private final AtomicLongArray syncNanos = new AtomicLongArray(SYNCS);
     private final AtomicLong syncs = new AtomicLong();
@@ -48,6 +49,7 @@ public final class DiskHealth {
         log = new Stopwatch(scheduler);
         vote = new Stopwatch(scheduler);
         apply = new Stopwatch(scheduler);
+        idle = new Stopwatch(scheduler);
     }
 
     /** Runs while the log is written. */
@@ -63,6 +65,11 @@ public final class DiskHealth {
     /** Runs while the apply thread reads or writes the store. */
     public Stopwatch apply() {
         return apply;
+    }
+
+    /** Runs while the disk is tried because the log has nothing to write. */
+    public Stopwatch idle() {
+        return idle;
     }
 
     /** Repeats a read of the log until a shortage has passed. That counts as a call that hangs. */
@@ -127,7 +134,7 @@ public final class DiskHealth {
 
     /** What hangs, as words that follow a node's name and a colon; empty when nothing does. */
     public String hang() {
-        long disk = Math.max(log.nanos(), vote.nanos());
+        long disk = Math.max(Math.max(log.nanos(), vote.nanos()), idle.nanos());
         long store = apply.nanos();
         long read = rereads.stream().mapToLong(Stopwatch::nanos).max().orElse(0);
         if (disk > HANG_NANOS) {

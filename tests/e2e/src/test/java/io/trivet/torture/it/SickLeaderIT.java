@@ -7,6 +7,7 @@ import static io.trivet.torture.it.Steps.put;
 import static io.trivet.torture.it.Steps.restart;
 import static io.trivet.torture.it.Steps.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.client.Reply;
@@ -89,6 +90,32 @@ class SickLeaderIT {
                     Clusters.PATIENCE,
                     () -> hasLogged(sick, "this node cannot serve: its disk hangs"));
         }
+    }
+
+    /** Nothing is written, and no other node can lead. A restart would not help. */
+    @Test
+    void when_theDiskOfAnIdleSingleNodeHangs_then_itIsAliveButNotReady() {
+        assumeTrue(Own.SYNCS.missing().isEmpty(), () -> Own.SYNCS.missing().orElseThrow());
+        try (LocalCluster cluster =
+                Clusters.start(ClusterSpec.of("sick-single", 1).withOwn(Own.SYNCS))) {
+            NodeProcess sick = cluster.nodes().get(0);
+            put(sick, "k", "v");
+
+            sick.hangingDisk().orElseThrow().on();
+
+            Poll.until(sick + " is not ready", Clusters.PATIENCE, () -> says(sick, "/readyz", "its disk hangs"));
+            assertTrue(says(sick, "/livez", "alive"));
+            assertTrue(says(sick, "/health?serializable=true", "true"));
+
+            sick.hangingDisk().orElseThrow().off();
+            Poll.until(
+                    sick + " is ready", Clusters.PATIENCE, () -> says(sick, "/readyz?verbose", "linearizable_read ok"));
+        }
+    }
+
+    private static boolean says(NodeProcess node, String probe, String text) {
+        return node.client().call("GET", probe) instanceof Reply.Answered answer
+                && answer.text().contains(text);
     }
 
     /** The followers' disks are in memory, so that they are ten times as fast on any machine. */

@@ -1,0 +1,60 @@
+package io.trivet.server.raft;
+
+import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the disk of an idle node something to do, so that {@link DiskHealth} notices if it hangs. It sets the time of a directory and syncs that. A
+ * frozen file system blocks the first, and a hanging device the second. Neither takes space. Needs a thread of its own.
+ */
+final class IdleDiskCheck implements Runnable {
+    static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(IdleDiskCheck.class);
+
+    /** A write that waits for the disk. */
+    interface Touch {
+        void run() throws IOException;
+    }
+
+    private final DiskHealth health;
+    private final Touch touch;
+    private long syncs;
+
+    IdleDiskCheck(DiskHealth health, Touch touch) {
+        this.health = health;
+        this.touch = touch;
+    }
+
+    static IdleDiskCheck of(DiskHealth health, Path directory) {
+        return new IdleDiskCheck(health, () -> {
+            Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
+            Disk.syncFolder(directory);
+        });
+    }
+
+    /** Touches the disk unless the log has synced since the last call. */
+    @Override
+    public void run() {
+        if (health.syncs() != syncs) {
+            syncs = health.syncs();
+            return;
+        }
+        health.idle().start();
+        try {
+            touch.run();
+        } catch (IOException e) { // no hang; the log's next write decides whether the node can go on
+            LOG.debug("the idle disk could not be tried", e);
+        } finally {
+            health.idle().stop();
+        }
+    }
+}
