@@ -93,12 +93,12 @@ class UnreadResponsesTest {
 
     /** Reads what has come for the stalled client, which opens no window. */
     private boolean hasReset() throws IOException {
-        while (stalled.hasMore()) {
-            if (stalled.next().type() == RawHttp2.RST_STREAM) {
-                return true;
-            }
+        stalled.send(RawHttp2.PING, 0, 0, "12345678");
+        RawHttp2.Frame frame = stalled.next();
+        while (frame.type() != RawHttp2.PING && frame.type() != RawHttp2.RST_STREAM) {
+            frame = stalled.next();
         }
-        return false;
+        return frame.type() == RawHttp2.RST_STREAM;
     }
 
     private void put(String key, int bytes) {
