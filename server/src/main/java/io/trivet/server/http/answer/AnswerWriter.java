@@ -33,8 +33,12 @@ final class AnswerWriter {
     private static final Logger LOG = LoggerFactory.getLogger(AnswerWriter.class);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** The JDK copies all that it is given into direct memory, however little the socket takes, and keeps that memory. */
-    private static final int SLICE_BYTES = 256 << 10;
+    /**
+     * HTTP/1 is written from this buffer of the I/O thread. A connection keeps the buffer that Undertow last wrote with headers, which would keep
+     * a whole response in memory, uncounted. And the JDK would copy all of a part into direct memory, however little the socket takes.
+     */
+    private static final ThreadLocal<ByteBuffer> SLICE =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(128 << 10));
 
     /** Every response over HTTP/2 waits until its thread has flushed it. One that waits for longer waits for its client. */
     private static final Duration FIRST_CHECK = Duration.ofMillis(20);
@@ -162,12 +166,14 @@ final class AnswerWriter {
 
     private int writeSlice() throws IOException {
         ByteBuffer all = part;
-        int end = all.limit();
-        try {
-            return channel.write(all.limit(all.position() + Math.min(all.remaining(), SLICE_BYTES)));
-        } finally {
-            all.limit(end);
+        if (!(exchange.getConnection() instanceof HttpServerConnection)) {
+            return channel.write(all);
         }
+        ByteBuffer slice = SLICE.get().clear();
+        int length = Math.min(all.remaining(), slice.capacity());
+        int count = channel.write(slice.put(0, all, all.position(), length).limit(length));
+        all.position(all.position() + slice.position());
+        return count;
     }
 
     /**

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.http.connection.TransferMemory;
+import io.trivet.testing.Eventually;
 import io.undertow.Undertow;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +40,7 @@ class WholeAnswerTest {
             .setHandler(exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> send(exchange)))
             .build();
     private final Socket client = new Socket();
+    private volatile WeakReference<byte[]> body = new WeakReference<>(null);
 
     @BeforeEach
     void start() throws IOException {
@@ -46,7 +49,7 @@ class WholeAnswerTest {
         client.setSoTimeout(30_000);
         client.connect((InetSocketAddress) server.getListenerInfo().get(0).getAddress());
         client.getOutputStream()
-                .write("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                .write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
 
     @AfterEach
@@ -63,7 +66,7 @@ class WholeAnswerTest {
             assertFalse(memory.hasRoom(MIB));
             assertTrue(memory.hasRoom(20_000));
         }
-        assertTrue(rest() > MIB);
+        client.getInputStream().skipNBytes(MIB);
     }
 
     @Test
@@ -77,11 +80,22 @@ class WholeAnswerTest {
         assertTrue(rest() < BYTES - MIB);
     }
 
+    @Test
+    void when_aResponseIsSent_then_itsOpenConnectionDoesNotKeepIt() throws Exception {
+        client.getInputStream().skipNBytes(BYTES);
+        Eventually.holds(() -> {
+            System.gc();
+            return body.get() == null;
+        });
+    }
+
     private void send(HttpServerExchange exchange) {
         WholeAnswer answer = new WholeAnswer(exchange, new AnswerLimits(scheduler, memory, Duration.ofMinutes(1)));
         exchange.setResponseContentLength(BYTES);
         assertTrue(answer.reserve(BYTES, false));
-        answer.send(new byte[BYTES]);
+        byte[] bytes = new byte[BYTES];
+        body = new WeakReference<>(bytes);
+        answer.send(bytes);
     }
 
     private long rest() throws IOException {
