@@ -1,5 +1,11 @@
 package io.trivet.torture;
 
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import io.trivet.torture.fault.FaultRunner;
+import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.RecordCalls;
 import io.trivet.torture.client.Reply;
@@ -49,6 +55,8 @@ final class Load implements AutoCloseable {
     private static final int EXPIRING_CLIENTS = 2;
     private static final int FIRST_LOCK_CLIENT = 6000;
     private static final int LOCK_CLIENTS = 3;
+private static final int COMPACTOR = 7000;
+private static final Duration PAUSE = Duration.ofMillis(20);
 
     /**
      * How long to wait for an answer after its deadline. While a client is stuck at a frozen node, it measures nothing.
@@ -56,6 +64,9 @@ final class Load implements AutoCloseable {
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final int HTTP_THREADS = 2;
+
+/** With those of the faults, so that the watcher keeps up during a pause. */
+private static final List<String> SOME_PREFIXES = Stream.concat(MultiKeyClient.PREFIXES.stream(), Stream.of(FaultRunner.KEYS)).toList();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ExecutorService httpThreads = Executors.newFixedThreadPool(HTTP_THREADS);
@@ -65,10 +76,19 @@ final class Load implements AutoCloseable {
     private final List<Watcher> watchers = new ArrayList<>();
     private final List<ExpiringClient> expiring = new ArrayList<>();
     private final List<LockClient> locking = new ArrayList<>();
-    private volatile boolean stopped;
+    private final AtomicInteger waiting = new AtomicInteger();
+private final LongAdder etcdResponses = new LongAdder();
+private final List<KvClient> nodes;
+private final Compactor compactor;
+private volatile boolean paused;
+private volatile boolean stopped;
     private volatile boolean written;
 
-    private Load() {}
+    private Load(LocalCluster cluster, String token, TortureOptions options, History history) {
+HttpClient http = KvClient.httpClient(httpThreads);
+nodes = cluster.nodes().stream().map(node -> new KvClient(http, node.http(), GRACE).with(token)).toList();
+compactor = new Compactor(nodes, watchers, history, options.random(COMPACTOR));
+}
 
     /**
      * Starts the clients, for each node one probe that writes and one that reads, a few clients whose calls are about
@@ -77,20 +97,18 @@ final class Load implements AutoCloseable {
      */
     static Load start(LocalCluster cluster, TortureOptions options, History history) {
         List<NodeProcess> nodes = cluster.nodes();
-        Load load = new Load();
-        HttpClient http = KvClient.httpClient(load.httpThreads);
+        
         String token = options.tokens() ? token(nodes.get(0)) : "";
-        List<KvClient> clients = nodes.stream()
-                .map(node -> new KvClient(http, node.http(), GRACE).with(token))
-                .toList();
+        Load load = new Load(cluster, token, options, history);
+List<KvClient> clients = load.nodes;
         for (int i = 0; i < options.clients(); i++) {
             // Every other client: so each API sees what the other has written.
             boolean speaksEtcd = options.etcd() && i % 2 == 1;
-            load.run(new Steps(i, nodes.size(), options.random(i)), i, nodes, clients, speaksEtcd, history);
+            load.run(new Steps(i, nodes.size(), options.random(i)), load.recorders(i, nodes, speaksEtcd, history), load::awaitTurn);
         }
         for (int i = 0; i < nodes.size(); i++) {
-            load.run(Probes.writes(i), FIRST_PROBE + i, nodes, clients, false, history);
-            load.run(Probes.reads(i, nodes.size()), FIRST_READER + i, nodes, clients, false, history);
+            load.run(Probes.writes(i), load.recorders(FIRST_PROBE + i, nodes, false, history), load::awaitTurn);
+            load.run(Probes.reads(i, nodes.size()), load.recorders(FIRST_READER + i, nodes, false, history), () -> load.stopped);
         }
         List<Node> named = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
@@ -98,27 +116,51 @@ final class Load implements AutoCloseable {
         }
         for (int i = FIRST_MULTI_KEY; i < FIRST_MULTI_KEY + MULTI_KEY_CLIENTS; i++) {
             load.clients.add(load.threads.submit(
-                    new MultiKeyClient(i, named, options.random(i), load.multiKeyCalls, history, () -> load.stopped)));
+                    new MultiKeyClient(i, named, options.random(i), load.multiKeyCalls, history, load::awaitTurn)));
         }
         for (int i = FIRST_EXPIRING; i < FIRST_EXPIRING + EXPIRING_CLIENTS; i++) {
             Session session = new Session(i, named, load.multiKeyCalls, history);
-            load.expiring.add(new ExpiringClient(session, nodes.size(), options.random(i), () -> load.stopped));
+            load.expiring.add(new ExpiringClient(session, nodes.size(), options.random(i), load::awaitTurn));
         }
         load.expiring.forEach(client -> load.clients.add(load.threads.submit(client)));
         for (int i = FIRST_LOCK_CLIENT; i < FIRST_LOCK_CLIENT + LOCK_CLIENTS; i++) {
             Session session = new Session(i, named, load.multiKeyCalls, history);
-            load.locking.add(new LockClient(session, nodes.size(), options.random(i), () -> load.stopped));
+            load.locking.add(new LockClient(session, nodes.size(), options.random(i), load::awaitTurn));
         }
         load.locking.forEach(client -> load.clients.add(load.threads.submit(client)));
         List<URI> addresses = nodes.stream().map(NodeProcess::http).toList();
         for (int i = 0; i <= nodes.size(); i++) {
-            List<String> watched = i < nodes.size() ? List.of() : MultiKeyClient.PREFIXES;
+            List<String> watched = i < nodes.size() ? List.of() : SOME_PREFIXES;
             load.watchers.add(new Watcher(
                     addresses, token, watched, options.random(FIRST_WATCHER + i), history, () -> load.written));
         }
         load.watchers.forEach(watcher -> load.watching.add(load.threads.submit(watcher)));
-        return load;
-    }
+        if (options.everything()) {
+load.clients.add(load.threads.submit(() -> load.compactor.run(load::awaitTurn)));
+}
+return load;
+}
+
+/** Begins or ends a pause of all clients but the watchers and the probes that read. */
+void pause(boolean pause) { paused = pause; }
+
+/** Whether they all have finished their last call before the pause. */
+boolean hasPaused() { return waiting.get() == clients.size() - nodes.size(); }
+
+/** Blocks a client during a pause. Returns whether it is to stop. */
+private boolean awaitTurn() {
+if (paused) {
+waiting.incrementAndGet();
+while (paused && !stopped) { Poll.pause(PAUSE); }
+waiting.decrementAndGet();
+}
+return stopped;
+}
+
+Compactor compactor() { return compactor; }
+
+/** How many requests about single keys have succeeded with etcd's API. */
+long etcdResponses() { return etcdResponses.sum(); }
 
     /** Makes a token that allows to write all keys, and nothing else. */
     private static String token(NodeProcess node) {
@@ -145,21 +187,19 @@ final class Load implements AutoCloseable {
         return List.copyOf(multiKeyCalls);
     }
 
-    private void run(
-            Iterator<Step> steps,
-            int process,
-            List<NodeProcess> nodes,
-            List<KvClient> clients,
-            boolean speaksEtcd,
-            History history) {
-        List<RecordingClient> recorders = new ArrayList<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            KvClient client = clients.get(i);
-            RecordCalls records = speaksEtcd ? client.byEtcdsApi() : client;
-            recorders.add(new RecordingClient(process, nodes.get(i).id(), client, records, history));
-        }
-        this.clients.add(threads.submit(new TortureClient(steps, recorders, () -> stopped)));
-    }
+private List<RecordingClient> recorders(int process, List<NodeProcess> named, boolean speaksEtcd, History history) {
+List<RecordingClient> recorders = new ArrayList<>();
+for (int i = 0; i < nodes.size(); i++) {
+KvClient client = nodes.get(i);
+RecordCalls records = speaksEtcd ? client.byEtcdsApi(etcdResponses::increment) : client;
+recorders.add(new RecordingClient(process, named.get(i).id(), client, records, history));
+}
+return recorders;
+}
+
+private void run(Iterator<Step> steps, List<RecordingClient> recorders, BooleanSupplier stops) {
+clients.add(threads.submit(new TortureClient(steps, recorders, stops)));
+}
 
     /**
      * Lets every client finish its call. Those who watch go on until they have heard of everything.

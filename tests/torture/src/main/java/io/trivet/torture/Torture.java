@@ -26,6 +26,11 @@ public final class Torture {
               --tls           the nodes use TLS, for peers and clients
               --tokens        the nodes require tokens
               --etcd          half of the clients use etcd's API, on the same keys
+              --everything    all of these three, one observer more, etcd's compaction, member changes and restarts in a quiet
+                              moment. The run fails unless it has used each
+              --after WHAT    the same after a restore or a takeover
+              --upgrade-from DIR  the same after a rolling upgrade under load; DIR is a built checkout of an earlier release
+              --hold-level    with --upgrade-from: the cluster keeps that release's level until the faults are over
               --report DIR    where the history, report.html and the nodes' directories go; data/torture/seed-N by default
 
             takeover runs with tokens. The surviving nodes join just before the loss, and the lost ones return one by one.

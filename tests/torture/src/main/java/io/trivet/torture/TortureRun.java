@@ -1,5 +1,10 @@
 package io.trivet.torture;
 
+import io.trivet.torture.prelude.Prelude;
+import io.trivet.torture.fault.operator.Quiet;
+import io.trivet.torture.fault.operator.MemberChange;
+import io.trivet.torture.fault.Alarms;
+import io.trivet.torture.cluster.Operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.torture.LeaderWatch.LeaderSpan;
 import io.trivet.torture.client.ReadOptions;
@@ -51,7 +56,9 @@ import java.util.stream.Collectors;
 /** One run: starts a cluster, puts load on it and breaks it, reads everything back, and checks all answers. */
 final class TortureRun {
 
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final String NO_REPAIR = "no node reports damage or repairs itself without a fault";
+
+private static final Duration START = Duration.ofSeconds(60);
     private static final Duration PROGRESS = Duration.ofSeconds(5);
     private static final Duration TRY = Duration.ofMillis(500);
 
@@ -64,13 +71,23 @@ final class TortureRun {
     /** What a bad line to another site loses. */
     private static final int LOSS_PERCENT = 10;
 
-    private static final Duration LAST_READ = Duration.ofSeconds(60);
+    /** So that members which restart or join often need a snapshot. */
+private static final String SNAPSHOT_ENTRIES = "500";
+
+/** How many writes precede a prelude. */
+private static final int FIRST_WRITES = 300;
+
+/** The last quiet moment lasts this part of the run. */
+private static final int QUIET_PART = 4;
+
+private static final Duration LAST_READ = Duration.ofSeconds(60);
 
     /** Begin the keys that change also without a recorded call. */
     private static final List<String> UNRECORDED =
             List.of(MultiKeyClient.FILLER, ExpiringClient.PREFIX, LockClient.PREFIX, FaultRunner.KEYS);
 
     private final TortureOptions options;
+private final Optional<Prelude> prelude;
     private final PrintStream out = System.out;
     private final History history = new History();
     private final Map<String, List<String>> checks = new LinkedHashMap<>();
@@ -79,6 +96,7 @@ final class TortureRun {
 
     TortureRun(TortureOptions options) {
         this.options = options;
+this.prelude = options.prelude();
     }
 
     /**
@@ -89,13 +107,16 @@ final class TortureRun {
     TortureResult run() throws IOException, InterruptedException {
         Files.createDirectories(options.report());
         out.println(options.command());
-        FaultChoice faults = FaultChoice.named(options.faults());
+        FaultChoice named = FaultChoice.named(options.faults());
+FaultChoice faults = options.holdLevel() ? named.atAHeldLevel() : named;
         faults.notRun().forEach((kind, why) -> out.println("  not run: " + kind + ", " + why));
         FaultPlan plan =
                 FaultPlan.of(options.seed(), faults.possible(), options.length(), options.nodes(), options.atOnce());
         out.println(plan);
         TortureResult result;
-        try (LocalCluster cluster = LocalCluster.start(options.report(), faults.prepare(spec()))) {
+        try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {
+prelude.ifPresent(first -> first.prepare(cluster));
+cluster.startAll();
             cluster.awaitReady(START);
             observe(cluster);
             result = torture(cluster, plan, faults.notRun());
@@ -136,7 +157,11 @@ final class TortureRun {
         ClusterSpec plain = ClusterSpec.of("cluster", options.nodes()).with("retention.min_age", "0ms");
         ClusterSpec encrypted = options.tls() ? plain.withTls() : plain;
         ClusterSpec spec = options.tokens() ? encrypted.withTokens() : encrypted;
-        spec = options.observers() > 0 ? spec.withOwn(Own.NETWORK) : spec;
+        if (options.everything()) {
+spec = spec.with("raft.snapshot_log_entries", SNAPSHOT_ENTRIES);
+} else if (options.observers() > 0) {
+spec = spec.withOwn(Own.NETWORK);
+}
         String more = System.getenv("TRIVET_JAVA_OPTS");
         return more == null ? spec : spec.withJavaOptions(more);
     }
@@ -144,9 +169,48 @@ final class TortureRun {
     private TortureResult torture(LocalCluster cluster, FaultPlan plan, Map<String, String> notRun)
             throws IOException, InterruptedException {
         try (LeaderWatch leaders = new LeaderWatch(cluster);
-                Load load = Load.start(cluster, options, history);
-                FaultRunner faults = FaultRunner.start(cluster, plan)) {
-            long start = System.nanoTime();
+                Load load = Load.start(cluster, options, history)) {
+long start = System.nanoTime();
+Pauses pauses = new Pauses(cluster, load, history);
+prelude.ifPresent(first -> attempt("the " + first.name() + " succeeds", () -> {
+Poll.until("the clients have written and compacted", START, () -> history.acknowledged() >= FIRST_WRITES && load.compactor().compactions() > 0);
+first.play(cluster, pauses);
+notes.add("the " + first.name() + " was over after " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
+}));
+List<FaultEvent> events = List.of();
+long end = System.nanoTime();
+if (checks.values().stream().allMatch(List::isEmpty)) {
+try (FaultRunner faults = FaultRunner.start(cluster, plan, pauses)) {
+end = strikeAndCheck(cluster, load, faults, leaders);
+events = faults.events();
+}
+} else {
+checks.put(NO_REPAIR, new Alarms().unexcused(cluster.nodes()));
+}
+return new TortureResult(options, start, end, history.operations(), events, notRun, leaders.leaderSpans(), checks, notes);
+}
+}
+
+/** A step at which the cluster fails is a violation. */
+private void attempt(String check, Runnable step) {
+try {
+step.run();
+checks.put(check, List.of());
+} catch (IllegalStateException e) {
+checks.put(check, List.of(String.valueOf(e.getMessage())));
+}
+}
+
+/** Whatever the plan had time for: a member change, and restarts in a quiet moment. */
+private void lastFaults(FaultRunner faults) {
+faults.strike(new FaultPlan.Planned(Duration.ZERO, Duration.ZERO, new MemberChange(), MemberChange.ROLE, options.seed()));
+faults.strike(new FaultPlan.Planned(Duration.ZERO, options.length().dividedBy(QUIET_PART), new Quiet(), Quiet.AFTER_COMPACTION, options.seed()));
+}
+
+/** Returns when the clients stopped. */
+private long strikeAndCheck(LocalCluster cluster, Load load, FaultRunner faults, LeaderWatch leaders) throws IOException, InterruptedException {
+Usage before = Usage.of(cluster, load, history.operations());
+long start = System.nanoTime();
             Duration left = options.length();
             while (left.toMillis() > 0) {
                 Poll.pause(left.compareTo(PROGRESS) < 0 ? left : PROGRESS);
@@ -158,7 +222,16 @@ final class TortureRun {
                     .forEach(
                             problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
             checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", liveness(cluster));
-            faults.healAll(LIVENESS);
+            if (options.everything()) {
+lastFaults(faults);
+Usage usage = Usage.of(cluster, load, history.operations()).since(before).with("nodes that require TLS and a token", Usage.secured(cluster));
+notes.add(usage.toString());
+checks.put("every feature was used", usage.unused());
+}
+faults.healAll(LIVENESS);
+if (options.holdLevel()) {
+attempt("the level is held, and then rises", () -> prelude.orElseThrow().finish(cluster));
+}
             if (options.nodes() > 1) {
                 moveLeader(cluster);
             }
@@ -169,26 +242,16 @@ final class TortureRun {
             checks.put("every node shows every key", readAll(cluster));
             List<Watcher> watchers = load.watchers();
             checks.put("no node fails more than its faults excuse", faults.violations());
-            List<String> unsound = unsound(cluster);
+            List<String> unsound = Operator.check(cluster.nodes(), LIVENESS);
             checks.put(
                     "all replicas hold the same, byte for byte",
                     unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
-            checks.put("no node reports damage that no fault has done", faults.falseAlarms());
+            checks.put(NO_REPAIR, faults.falseAlarms());
             problems.addAll(faults.problems());
             problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
             check(load, watchers, leaders.leaderSpans(), faults.events(), end);
-            return new TortureResult(
-                    options,
-                    start,
-                    end,
-                    history.operations(),
-                    faults.events(),
-                    notRun,
-                    leaders.leaderSpans(),
-                    checks,
-                    notes);
-        }
-    }
+            return end;
+}
 
     /**
      * Has the leader change under load, whatever the faults were: the writes that clients repeat in the end are of an
@@ -200,24 +263,6 @@ final class TortureRun {
         } catch (IllegalStateException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** The first node that does not pass its own check, and those that have exited. */
-    private static List<String> unsound(LocalCluster cluster) {
-        List<String> unsound = new ArrayList<>();
-        for (NodeProcess node : cluster.nodes()) {
-            SoundnessProbe probe = new SoundnessProbe(node);
-            try {
-                Poll.until(node + " is sound", LIVENESS, () -> !node.alive() || probe.isSound());
-            } catch (IllegalStateException e) {
-                unsound.add(e.getMessage() + "; its log ends:\n" + node.logTail());
-                break; // if replicas differ, the wait for each other node would time out too
-            }
-        }
-        cluster.nodes().stream()
-                .filter(node -> !node.alive())
-                .forEach(node -> unsound.add(node + " has exited; its log ends:\n" + node.logTail()));
-        return unsound;
     }
 
     private void progress(long elapsed, LeaderWatch leaders, FaultRunner faults) {

@@ -79,9 +79,13 @@ public final class KvClient implements RecordCalls {
         return new KvClient(http, URI.create(base.getScheme() + "://" + base.getHost() + ":" + port), grace, token);
     }
 
-    /** Single records of the same node by etcd's API. */
-    public RecordCalls byEtcdsApi() {
-        return new EtcdRecords(this);
+    /**
+ * Single records of the same node by etcd's API.
+ *
+ * @param succeeded runs for each successful response of that API
+ */
+public RecordCalls byEtcdsApi(Runnable succeeded) {
+return new EtcdRecords(this, succeeded);
     }
 
     /** {@code POST} to a call of etcd's API. */

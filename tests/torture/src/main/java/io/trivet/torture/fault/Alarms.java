@@ -1,5 +1,7 @@
 package io.trivet.torture.fault;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
 import io.trivet.torture.cluster.NodeProcess;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,12 +9,18 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 
-/** Finds the log lines in which a node says that its data is damaged, although no fault has damaged it. Safe for use by many threads. */
+/**
+ * Finds the nodes that report corruption or have repaired themselves, although no fault has touched their data. Safe for use by many
+ * threads.
+ */
 public final class Alarms {
     private static final Pattern ALARM =
-            Pattern.compile("repairs itself|data is damaged|replica differs|has forgotten what");
+            Pattern.compile("repairs itself|repaired itself|data is (damaged|corrupt)|replica differs|has forgotten what");
 
-    /** The lines of a node's log from one on, and before another. */
+    /** Shows a repair whatever the log says. */
+private static final String REPAIRS = "raft/repairs.json";
+
+/** The lines of a node's log from one on, and before another. */
     private record Excuse(NodeProcess node, int from, int before) {}
 
     private final Queue<Excuse> excuses = new ConcurrentLinkedQueue<>();
@@ -29,9 +37,11 @@ public final class Alarms {
             List<String> lines = node.logLines();
             for (int i = 0; i < lines.size(); i++) {
                 if (ALARM.matcher(lines.get(i)).find() && !isExcused(node, i)) {
-                    alarms.add(node + ": " + lines.get(i));
-                }
-            }
+                    alarms.add(node + ": " + lines.get(i)); } }
+Path repairs = node.dataDir().resolve(REPAIRS);
+if (Files.exists(repairs) && excuses.stream().noneMatch(excuse -> excuse.node() == node)) {
+alarms.add(node + " has a record of repairs: " + repairs);
+}
         }
         return alarms;
     }

@@ -26,7 +26,8 @@ public final class FaultRunner implements AutoCloseable {
     private static final Duration LAST_STRIKE = Duration.ofMinutes(2);
 
     private final LocalCluster cluster;
-    private final Casualties casualties;
+    private final Clients clients;
+private final Casualties casualties;
     private final Alarms alarms = new Alarms();
     private final CountDownLatch stop = new CountDownLatch(1);
     private final long start = System.nanoTime();
@@ -36,8 +37,9 @@ public final class FaultRunner implements AutoCloseable {
     private final List<Thread> strikes = new ArrayList<>();
     private final Thread watch;
 
-    private FaultRunner(LocalCluster cluster, FaultPlan plan) {
-        this.cluster = cluster;
+    private FaultRunner(LocalCluster cluster, FaultPlan plan, Clients clients) {
+this.cluster = cluster;
+this.clients = clients;
         this.casualties = new Casualties(cluster);
         plan.faults()
                 .forEach(
@@ -47,7 +49,12 @@ public final class FaultRunner implements AutoCloseable {
 
     /** Starts the plan now, on a cluster whose nodes all run. */
     public static FaultRunner start(LocalCluster cluster, FaultPlan plan) {
-        FaultRunner runner = new FaultRunner(cluster, plan);
+        return start(cluster, plan, Clients.NONE);
+}
+
+/** The same on a cluster under load. */
+public static FaultRunner start(LocalCluster cluster, FaultPlan plan, Clients clients) {
+FaultRunner runner = new FaultRunner(cluster, plan, clients);
         runner.strikes.forEach(Thread::start);
         runner.watch.start();
         return runner;
@@ -110,11 +117,12 @@ public final class FaultRunner implements AutoCloseable {
         stop.countDown();
     }
 
-    private void strike(FaultPlan.Planned planned) {
+    /** Waits for the time of a fault, causes it, and returns when it is over. */
+public void strike(FaultPlan.Planned planned) {
         if (stopsWithin(planned.at().minusNanos(System.nanoTime() - start))) {
             return;
         }
-        Injection injection = new Injection(cluster, planned, casualties, alarms, stop, violations::add);
+        Injection injection = new Injection(cluster, planned, casualties, alarms, clients, stop, violations::add);
         long begin = System.nanoTime();
         try {
             planned.fault().strike(injection);

@@ -29,6 +29,7 @@ public final class Injection {
     private final FaultPlan.Planned planned;
     private final Casualties casualties;
     private final Alarms alarms;
+private final Clients clients;
     private final CountDownLatch stop;
     private final Consumer<String> violations;
     private final Random random;
@@ -42,12 +43,14 @@ public final class Injection {
             FaultPlan.Planned planned,
             Casualties casualties,
             Alarms alarms,
-            CountDownLatch stop,
+Clients clients,
+CountDownLatch stop,
             Consumer<String> violations) {
         this.cluster = cluster;
         this.planned = planned;
         this.casualties = casualties;
         this.alarms = alarms;
+this.clients = clients;
         this.stop = stop;
         this.violations = violations;
         this.random = new Random(planned.seed());
@@ -72,7 +75,9 @@ public final class Injection {
         return cluster.links().orElseThrow(() -> new IllegalStateException("the nodes share one network"));
     }
 
-    public Variant variant() {
+    public Clients clients() { return clients; }
+
+public Variant variant() {
         return planned.variant();
     }
 

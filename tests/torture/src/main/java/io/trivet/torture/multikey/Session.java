@@ -102,7 +102,10 @@ public final class Session {
         return answer.ok();
     }
 
-    public void complain(String kind, String answer) {
+    /** Whether a response rightly says that this revision is compacted. */
+boolean isCompacted(Reply reply, long revision) { return reply.status() == 410 && complaints.mayBeCompacted(revision); }
+
+public void complain(String kind, String answer) {
         complaints.complain(kind, answer);
     }
 

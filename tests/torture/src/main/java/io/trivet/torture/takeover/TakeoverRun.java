@@ -1,5 +1,7 @@
 package io.trivet.torture.takeover;
 
+import io.trivet.torture.fault.Alarms;
+import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.WriteOptions;
@@ -132,8 +134,9 @@ public final class TakeoverRun {
             load.stop();
             checkMembers();
             violations.addAll(Comeback.check(sites));
-            load.readAll(Sites.PATIENCE);
-        }
+            load.readAll(Sites.PATIENCE); }
+violations.addAll(Operator.check(sites.left(), Sites.PATIENCE));
+violations.addAll(new Alarms().unexcused(sites.cluster().nodes()));
         Files.createDirectories(options.report());
         HistoryFile.write(options.report().resolve("before.jsonl"), before.operations());
         HistoryFile.write(options.report().resolve("after.jsonl"), after.operations());

@@ -54,7 +54,7 @@ public final class WatchCheck {
             List<String> unrecorded) {
         WatchCheck check = new WatchCheck(written, unrecorded);
         operations.forEach(check::add);
-        watchers.forEach(watcher -> check.check(watcher.prefixes(), watcher.events()));
+        watchers.forEach(check::check);
         return check.violations;
     }
 
@@ -77,7 +77,8 @@ public final class WatchCheck {
         }
     }
 
-    private void check(List<String> prefixes, List<Event> events) {
+    private void check(Told watcher) {
+List<String> prefixes = watcher.prefixes();
         Set<Long> due = new HashSet<>();
         written.forEach((revision, values) -> {
             if (!watched(values, prefixes).isEmpty()) {
@@ -85,10 +86,10 @@ public final class WatchCheck {
             }
         });
         long before = 0;
-        for (Event event : events) {
+        for (Event event : watcher.events()) {
             if (event.revision() <= before) {
                 violations.add("told after revision " + before + ": " + event);
-            } else if (prefixes.isEmpty()) {
+            } else if (prefixes.isEmpty() && !watcher.jumps().contains(before)) {
                 for (long missing = Math.max(FIRST, before) + 1; missing < event.revision(); missing++) {
                     due.add(missing);
                 }

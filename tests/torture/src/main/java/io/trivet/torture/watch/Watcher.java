@@ -36,9 +36,12 @@ public final class Watcher implements Runnable {
     private final History complaints;
     private final BooleanSupplier ended;
     private final List<Event> events = new ArrayList<>();
-    private int node;
+    private final Set<Long> jumps = new HashSet<>();
+private int node;
     private int streams;
-    private String lastId = "";
+    private String from = "1";
+private String lastId = "";
+private volatile long position;
 
     /**
      * Creates a client.
@@ -66,7 +69,7 @@ public final class Watcher implements Runnable {
 
     /** What it was told of which keys. Read once it has ended. */
     public Told told() {
-        return new Told(prefixes, events);
+        return new Told(prefixes, events, jumps);
     }
 
     /** What it was told, in this order. Read once it has ended. */
@@ -74,7 +77,10 @@ public final class Watcher implements Runnable {
         return events;
     }
 
-    /** How many streams it took. */
+    /** The revision up to which it has received everything. Any thread may ask. */
+public long position() { return position; }
+
+/** How many streams it took. */
     int streams() {
         return streams;
     }
@@ -98,10 +104,16 @@ public final class Watcher implements Runnable {
     private boolean follow(String until, int most) {
         node = (node + 1) % nodes.size();
         String watched = prefixes.stream().map(prefix -> "&prefix=" + prefix).collect(Collectors.joining());
-        URI uri = nodes.get(node).resolve("/v1/watch?from=1" + watched + until);
+        URI uri = nodes.get(node).resolve("/v1/watch?from=" + from + watched + until);
         try (EventStream stream = new EventStream(uri, token, lastId)) {
             streams++;
-            if (!stream.refusal().isEmpty()) {
+            if (stream.refusal().startsWith("410 ") && complaints.mayBeCompacted(position)) {
+// Only a successor's revisions lie past a watcher. It compacts no further until all have moved.
+jumps.add(position);
+from = "oldest";
+lastId = "";
+return false;
+} else if (!stream.refusal().isEmpty()) {
                 complaints.complain("a watch was refused", uri + " behind " + lastId + ": " + stream.refusal());
                 return false;
             }
@@ -145,6 +157,7 @@ public final class Watcher implements Runnable {
                     expired.clear();
                 }
                 lastId = message.id();
+position = Long.parseLong(lastId);
             }
         }
     }

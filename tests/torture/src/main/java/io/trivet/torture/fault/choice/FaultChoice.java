@@ -1,5 +1,7 @@
 package io.trivet.torture.fault.choice;
 
+import io.trivet.torture.fault.operator.Quiet;
+import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
@@ -52,6 +54,8 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             new Starvation(),
             new RollingRestart(),
             new Transfer(),
+new MemberChange(),
+new Quiet(),
             new SnapshotInstall(),
             new DiskFull(),
             new DiskHang(),
@@ -94,7 +98,21 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
         return of(chosen);
     }
 
-    /** Changes a cluster so that it can be broken in all of these ways. */
+    /** The same without the faults whose repair is confirmed by a check, which a held level may not have. */
+public FaultChoice atAHeldLevel() {
+List<Fault> kept = new ArrayList<>();
+Map<String, String> dropped = new LinkedHashMap<>(notRun);
+for (Fault fault : possible) {
+if (fault.takesData() && !(fault instanceof MemberChange)) {
+dropped.put(fault.name(), "the level is held");
+} else {
+kept.add(fault);
+}
+}
+return new FaultChoice(kept, dropped);
+}
+
+/** Changes a cluster so that it can be broken in all of these ways. */
     public ClusterSpec prepare(ClusterSpec spec) {
         ClusterSpec prepared = spec;
         for (Fault fault : possible) {

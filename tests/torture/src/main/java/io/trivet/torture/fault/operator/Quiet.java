@@ -1,0 +1,116 @@
+package io.trivet.torture.fault.operator;
+
+import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Operator;
+import io.trivet.torture.cluster.SoundnessProbe;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Target;
+import io.trivet.torture.fault.Variant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Pauses the writes, leaves one kind of entry as the last of the log, restarts a voter and the observers, and compares the replicas.
+ * Under load, the next write would hide what a restart makes of that entry. Further kinds follow while there is time.
+ */
+public final class Quiet implements Fault {
+
+    /** Its name. */
+    public static final String NAME = "quiet";
+
+    /** The form that begins with etcd's compaction. */
+    public static final Variant AFTER_COMPACTION = variant(LastEntry.COMPACTION);
+
+    /** From which on replicas can be compared. */
+    private static final int CHECK_LEVEL = 8;
+
+    private static Variant variant(LastEntry first) {
+        return Variant.of(Target.ALL, "after " + first, 0, 10_000);
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public List<Variant> variants() {
+        return Stream.of(LastEntry.values()).map(Quiet::variant).toList();
+    }
+
+    @Override
+    public Duration mending() {
+        return Duration.ofSeconds(7);
+    }
+
+    @Override
+    public void strike(Injection injection) {
+        if (injection.take().size() < injection.cluster().nodes().size()) {
+            throw new Injection.Skipped("it needs all nodes");
+        }
+        List<LastEntry> entries = new ArrayList<>(List.of(LastEntry.values()));
+        Collections.shuffle(entries, injection.random());
+        LastEntry first = LastEntry.values()[variants().indexOf(injection.variant())];
+        Collections.swap(entries, 0, entries.indexOf(first));
+        try {
+            injection.clients().pause();
+            long start = System.nanoTime();
+            for (LastEntry entry : entries) {
+                restartAfter(entry, injection);
+                if (injection.stopping()
+                        || System.nanoTime() - start >= injection.lasting().toNanos()) {
+                    break;
+                }
+            }
+        } finally {
+            injection.clients().resume();
+        }
+    }
+
+    private static void restartAfter(LastEntry entry, Injection injection) {
+        LocalCluster cluster = injection.cluster();
+        List<NodeProcess> nodes = new ArrayList<>(cluster.observers());
+        nodes.add(cluster.nodes().get(injection.random().nextInt(cluster.voters())));
+        Collections.shuffle(nodes, injection.random());
+        // After SIGTERM the store is on disk. After SIGKILL it is rebuilt from the log.
+        int killed = injection.random().nextInt(Math.max(2, nodes.size()));
+
+        entry.write(injection);
+        long index = cluster.operator()
+                .call("the leader tells its log index", leader -> leader.call("GET", "/v1/cluster"))
+                .json()
+                .findValues("committed_index")
+                .stream()
+                .mapToLong(member -> member.asLong())
+                .max()
+                .orElse(0);
+        for (NodeProcess node : nodes) {
+            Operator.await(node, "has applied the entry", () -> appliedIndex(node) >= index);
+        }
+        List<String> signals = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            NodeProcess node = nodes.get(i);
+            if (i == killed) {
+                node.kill9();
+            } else {
+                Operator.stop(node);
+            }
+            signals.add((i == killed ? "SIGKILL to " : "SIGTERM to ") + node);
+        }
+        injection.note(entry + ", then " + String.join(" and ", signals));
+        nodes.forEach(NodeProcess::start);
+        nodes.forEach(Operator::awaitReady);
+        if (cluster.level() >= CHECK_LEVEL) {
+            nodes.forEach(node -> Operator.await(node, "passes a check", new SoundnessProbe(node)::isSound));
+        }
+    }
+
+    private static long appliedIndex(NodeProcess node) {
+        return node.client().member(node.id()).path("applied_index").asLong();
+    }
+}

@@ -1,0 +1,29 @@
+package io.trivet.torture.prelude;
+
+import io.trivet.torture.cluster.LocalCluster;
+
+/**
+ * What a cluster goes through under load before its faults begin. The load and its checks span it. Each method throws
+ * {@link IllegalStateException} if the cluster fails at it.
+ */
+public interface Prelude {
+
+    /** Its name in the report. */
+    String name();
+
+    /** Runs before the nodes first start. */
+    default void prepare(LocalCluster cluster) {}
+
+    /** Leaves all nodes ready, and with the roles that they had. */
+    void play(LocalCluster cluster, Cutover clients);
+
+    /** Runs after the faults, still under load. */
+    default void finish(LocalCluster cluster) {}
+
+    /** Moves the clients to a cluster that succeeds theirs. */
+    interface Cutover {
+
+        /** Pauses the writes, so that none is lost, while {@code succession} makes a cluster with higher revisions and no past. */
+        void during(Runnable succession);
+    }
+}

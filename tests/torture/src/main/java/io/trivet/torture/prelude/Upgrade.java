@@ -1,0 +1,80 @@
+package io.trivet.torture.prelude;
+
+import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Operator;
+import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.cluster.ProjectRoot;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Forms the cluster with an earlier release, and upgrades one node at a time, as docs/upgrade.md says. Used for one run, by one
+ * thread.
+ */
+public final class Upgrade implements Prelude {
+
+    private static final List<String> HOLD = List.of("--set", "raft.hold_level=true");
+
+    /** A fault may remove one of them. */
+    private static final int HOLDERS = 2;
+
+    private final ProjectRoot old;
+    private final boolean holdsLevel;
+    private int oldLevel;
+
+    /** @param holdsLevel whether the cluster stays at the earlier release's level until the faults are over */
+    public Upgrade(ProjectRoot old, boolean holdsLevel) {
+        this.old = old;
+        this.holdsLevel = holdsLevel;
+    }
+
+    @Override
+    public String name() {
+        return holdsLevel ? "upgrade with a held level" : "upgrade";
+    }
+
+    @Override
+    public void prepare(LocalCluster cluster) {
+        cluster.nodes().forEach(node -> node.install(old));
+    }
+
+    @Override
+    public void play(LocalCluster cluster, Cutover clients) {
+        oldLevel = cluster.level();
+        NodeProcess leader = cluster.awaitLeader(Operator.TIMEOUT);
+        List<NodeProcess> order = new ArrayList<>(cluster.others(leader));
+        order.add(leader);
+        for (NodeProcess node : order) {
+            node.install(ProjectRoot.find());
+            restart(node, holders(cluster).contains(node) ? HOLD : List.of());
+        }
+    }
+
+    @Override
+    public void finish(LocalCluster cluster) {
+        if (!holdsLevel) {
+            return;
+        }
+        int level = cluster.level();
+        if (level != oldLevel) {
+            throw new IllegalStateException("the level was held at " + oldLevel + ", and is " + level);
+        }
+        holders(cluster).forEach(node -> restart(node, List.of()));
+        Poll.until(
+                "the level rises above " + oldLevel + ", which needs an earlier release with a lower level",
+                Operator.TIMEOUT,
+                () -> cluster.level() > oldLevel);
+    }
+
+    private List<NodeProcess> holders(LocalCluster cluster) {
+        return cluster.nodes().subList(0, holdsLevel ? HOLDERS : 0);
+    }
+
+    private static void restart(NodeProcess node, List<String> options) {
+        Operator.stop(node);
+        node.configure(options);
+        node.start();
+        Operator.awaitReady(node);
+    }
+}
