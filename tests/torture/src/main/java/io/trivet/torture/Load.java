@@ -56,7 +56,7 @@ final class Load implements AutoCloseable {
     private static final int FIRST_LOCK_CLIENT = 6000;
     private static final int LOCK_CLIENTS = 3;
 private static final int COMPACTOR = 7000;
-private static final Duration PAUSE = Duration.ofMillis(20);
+private static final Duration PAUSE = Duration.ofMillis(200);
 
     /**
      * How long to wait for an answer after its deadline. While a client is stuck at a frozen node, it measures nothing.
@@ -108,7 +108,7 @@ List<KvClient> clients = load.nodes;
         }
         for (int i = 0; i < nodes.size(); i++) {
             load.run(Probes.writes(i), load.recorders(FIRST_PROBE + i, nodes, false, history), load::awaitTurn);
-            load.run(Probes.reads(i, nodes.size()), load.recorders(FIRST_READER + i, nodes, false, history), () -> load.stopped);
+            load.run(Probes.reads(i, nodes.size()), load.recorders(FIRST_READER + i, nodes, false, history), load::awaitTurnToRead);
         }
         List<Node> named = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
@@ -154,6 +154,12 @@ waiting.incrementAndGet();
 while (paused && !stopped) { Poll.pause(PAUSE); }
 waiting.decrementAndGet();
 }
+return stopped;
+}
+
+/** Slows a client down during a pause, which leaves the processors to the nodes that restart. */
+private boolean awaitTurnToRead() {
+if (paused) { Poll.pause(PAUSE); }
 return stopped;
 }
 

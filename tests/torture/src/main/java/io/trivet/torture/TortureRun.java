@@ -58,7 +58,7 @@ final class TortureRun {
 
     private static final String NO_REPAIR = "no node reports damage or repairs itself without a fault";
 
-private static final Duration START = Duration.ofSeconds(60);
+private static final Duration START = Operator.TIMEOUT;
     private static final Duration PROGRESS = Duration.ofSeconds(5);
     private static final Duration TRY = Duration.ofMillis(500);
 
@@ -75,7 +75,7 @@ private static final Duration START = Duration.ofSeconds(60);
 private static final String SNAPSHOT_ENTRIES = "500";
 
 /** How many writes precede a prelude. */
-private static final int FIRST_WRITES = 300;
+private static final int FIRST_WRITES = 100;
 
 /** The last quiet moment lasts this part of the run. */
 private static final int QUIET_PART = 4;

@@ -3,6 +3,7 @@ package io.trivet.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import io.trivet.torture.options.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,15 @@ class TortureOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
+@ValueSource(strings = {"--everything", "--everything --after restore", "--everything --upgrade-from /old --hold-level"})
+void when_everythingIsOn_then_thereIsAnObserverBesideThreeVoters(String line) throws Exception {
+TortureOptions options = parse(line + " --seed 1 --report /r");
+assertEquals(List.of(true, true, true), List.of(options.tls(), options.tokens(), options.etcd()));
+assertEquals("bin/torture --seconds 60 --seed 1 --nodes 4 --observers 1 --clients 8 --faults kill,pause --at-once 2 " + line, options.command());
+}
+
+@ParameterizedTest
+@CsvSource(
             delimiter = '|',
             value = {
                 "--seconds|--seconds needs a value",
@@ -48,7 +57,11 @@ class TortureOptionsTest {
                 "--faults flood|there is no fault flood; there are none, kill, pause",
                 "--faults kill,|there is no fault ; there are none, kill, pause",
                 "--observers 3|--observers takes less than --nodes, so that some vote",
-                "now|there is no option now"
+                "--everything --nodes 3|--everything needs at least three voters, one observer and two clients",
+"--after flood|--after takes restore, takeover, not flood",
+"--hold-level|--hold-level needs --upgrade-from, with a release of a lower level",
+"--after restore --upgrade-from old|--after and --upgrade-from exclude each other",
+"now|there is no option now"
             })
     void when_lineIsWrong_then_oneSentenceSaysWhy(String line, String sentence) {
         assertEquals(

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs of {@code bin/torture}, and a check of what they recorded. The short ones always have the same faults, so that a build tells of
- * the change that it builds. Those of the long one follow the commit.
+ * the change that it builds. Those of the long ones follow the commit.
  */
 @Order(1) // takes long: begun last, it would run alone in the end
 class TortureIT {
@@ -34,23 +34,40 @@ class TortureIT {
     /** With faults that every machine permits; by this seed they hit the leader. */
     @Test
     @Tag("gate")
-    void when_processesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
+    void when_everythingIsOnAndProcessesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
         torture(
                 Seed.announce("TortureIT", 2),
                 "--seconds",
                 "6",
                 "--faults",
                 "kill,pause,transfer",
-                "--tls",
-                "--tokens",
-                "--etcd");
-    }
+                "--everything"); }
+
+@ParameterizedTest
+@ValueSource(strings = {"restore", "takeover"})
+@Tag("release:torture-after")
+void when_theClusterSucceedsAnother_then_everyCheckHolds(String after) throws Exception {
+tortureWithEverything("--after", after);
+}
+
+@Test
+@Tag("release:upgrade-torture")
+void when_theLastReleaseIsUpgradedUnderLoad_then_everyCheckHolds() throws Exception {
+tortureWithEverything("--upgrade-from", Release.V0_6.build().folder().toString());
+}
+
+/** With the last release of a lower level. Long values are stored in its format, until the level rises under load. */
+@Test
+@Tag("release:upgrade-torture")
+void when_theLevelIsHeld_then_everyCheckHolds() throws Exception {
+tortureWithEverything("--upgrade-from", Release.V0_5.build().folder().toString(), "--hold-level");
+}
 
     /** With an observer behind a lossy line, besides three that vote. */
     @Test
     @Tag("release:torture")
     void when_anyFaultStrikes_then_everyCheckHolds() throws Exception {
-        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "210", "--nodes", "4", "--observers", "1")
+        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "240", "--everything")
                 .resolve("history.jsonl");
         Tool checked = Tool.project(LIMIT, "bin/torture", "check", history.toString());
         assertEquals(0, checked.exitCode(), checked.output() + checked.messages());
@@ -78,7 +95,13 @@ class TortureIT {
                 "the fault did not strike");
     }
 
-    /** Returns the folder of the report. */
+    private static void tortureWithEverything(String... prelude) throws IOException {
+List<String> options = new ArrayList<>(List.of(prelude));
+options.addAll(List.of("--seconds", "12", "--faults", "kill,kill-all,transfer,members"));
+torture(Seed.ofCommit("TortureIT"), options.toArray(String[]::new));
+}
+
+/** Returns the folder of the report. */
     private static Path torture(Seed seed, String... options) throws IOException {
         Path report = Path.of("target", "it", "torture").toAbsolutePath();
         List<String> command = new ArrayList<>(

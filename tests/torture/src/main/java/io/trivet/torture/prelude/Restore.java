@@ -1,5 +1,8 @@
 package io.trivet.torture.prelude;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import io.trivet.torture.fault.disk.DurableData;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
@@ -20,12 +23,18 @@ public final class Restore implements Prelude {
             String backup = first.config().resolveSibling("backup.trivet").toString();
             Operator.trivet(first, "snapshot", "save", backup).checked();
             cluster.killAll();
-            cluster.nodes().parallelStream().forEach(node -> Operator.trivet(
-                            List.of("restore", backup, "--config", node.config().toString(), "--move-aside"))
-                    .checked());
+            cluster.nodes().parallelStream().forEach(node -> restore(node, backup));
             cluster.startAll();
             cluster.awaitReady(Operator.TIMEOUT);
         });
-        cluster.observers().forEach(node -> cluster.operator().setRole(node, true));
-    }
+        cluster.observers().forEach(node -> cluster.operator().setRole(node, true)); }
+
+private static void restore(NodeProcess node, String backup) {
+Operator.trivet(List.of("restore", backup, "--config", node.config().toString(), "--move-aside")).checked();
+try {
+DurableData.keepAll(node.dataDir()); // nothing has recorded the command's syncs
+} catch (IOException e) {
+throw new UncheckedIOException(e);
+}
+}
 }

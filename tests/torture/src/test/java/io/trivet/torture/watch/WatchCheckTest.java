@@ -2,6 +2,8 @@ package io.trivet.torture.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.Operation.Outcome;
@@ -46,8 +48,16 @@ class WatchCheckTest {
         return new Event("node1", Long.parseLong(parts[0]), 0, values, Set.of());
     }
 
-    @ParameterizedTest
-    @CsvSource(
+    @Test
+void when_aWatcherMovesToASuccessor_then_onlyRevisionsThatNobodyWroteMayBeMissing() {
+List<Event> events = Stream.of("2 a=1", "3 bank/1=5 other=7", "4 a=2", "1000 ends/1").map(WatchCheckTest::event).toList();
+assertEquals(
+List.of("who watched everything was not told of revision 5: {a=Optional.empty}"),
+WatchCheck.check(List.of(new Told(List.of(), events, Set.of(4L))), OPERATIONS, OTHERS, List.of("ends/")));
+}
+
+@ParameterizedTest
+@CsvSource(
             delimiter = '|',
             nullValues = "-",
             value = {

@@ -54,6 +54,18 @@ class RecordingClientTest {
     }
 
     @Test
+    void when_aPastRevisionIsGone_then_onlyACompactionPastItExplainsThat() {
+        status = 410;
+        history.compacting(7);
+        client.get("k", ReadOptions.atRevision(6));
+        assertEquals(List.of(), history.complaints());
+
+        client.get("k", ReadOptions.atRevision(7));
+        client.get("k", ReadOptions.LINEARIZABLE);
+        assertTrue(history.complaints().get(0).contains("2 times"), history.complaints()::toString);
+    }
+
+    @Test
     void when_putIsAcknowledged_then_itsRevisionIsTheEntityTag() {
         given(204, "", Map.of("ETag", "\"7\"", "Kv-Revision", "9"));
         client.put("k", "v", WriteOptions.PLAIN);

@@ -77,7 +77,7 @@ public final class DurableData implements Preload {
     }
 
     /** Has all that is in the data folder now count as durable, as after a power loss. */
-    static void keepAll(Path dataDir) throws IOException {
+    public static void keepAll(Path dataDir) throws IOException {
         deleteTree(notes(dataDir.toAbsolutePath().normalize()));
     }
 
