@@ -1,18 +1,14 @@
 package io.trivet.torture;
 
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
-import io.trivet.torture.fault.FaultRunner;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.RecordCalls;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.Lifetime;
+import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.history.History;
 import io.trivet.torture.lock.Holding;
 import io.trivet.torture.lock.LockClient;
@@ -37,6 +33,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The clients of a run, each on its own thread. */
 final class Load implements AutoCloseable {
@@ -55,8 +55,8 @@ final class Load implements AutoCloseable {
     private static final int EXPIRING_CLIENTS = 2;
     private static final int FIRST_LOCK_CLIENT = 6000;
     private static final int LOCK_CLIENTS = 3;
-private static final int COMPACTOR = 7000;
-private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final int COMPACTOR = 7000;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /**
      * How long to wait for an answer after its deadline. While a client is stuck at a frozen node, it measures nothing.
@@ -65,8 +65,10 @@ private static final Duration PAUSE = Duration.ofMillis(200);
 
     private static final int HTTP_THREADS = 2;
 
-/** With those of the faults, so that the watcher keeps up during a pause. */
-private static final List<String> SOME_PREFIXES = Stream.concat(MultiKeyClient.PREFIXES.stream(), Stream.of(FaultRunner.KEYS)).toList();
+    /** With those of the faults, so that the watcher keeps up during a pause. */
+    private static final List<String> SOME_PREFIXES = Stream.concat(
+                    MultiKeyClient.PREFIXES.stream(), Stream.of(FaultRunner.KEYS))
+            .toList();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ExecutorService httpThreads = Executors.newFixedThreadPool(HTTP_THREADS);
@@ -77,18 +79,20 @@ private static final List<String> SOME_PREFIXES = Stream.concat(MultiKeyClient.P
     private final List<ExpiringClient> expiring = new ArrayList<>();
     private final List<LockClient> locking = new ArrayList<>();
     private final AtomicInteger waiting = new AtomicInteger();
-private final LongAdder etcdResponses = new LongAdder();
-private final List<KvClient> nodes;
-private final Compactor compactor;
-private volatile boolean paused;
-private volatile boolean stopped;
+    private final LongAdder etcdResponses = new LongAdder();
+    private final List<KvClient> nodes;
+    private final Compactor compactor;
+    private volatile boolean paused;
+    private volatile boolean stopped;
     private volatile boolean written;
 
     private Load(LocalCluster cluster, String token, TortureOptions options, History history) {
-HttpClient http = KvClient.httpClient(httpThreads);
-nodes = cluster.nodes().stream().map(node -> new KvClient(http, node.http(), GRACE).with(token)).toList();
-compactor = new Compactor(nodes, watchers, history, options.random(COMPACTOR));
-}
+        HttpClient http = KvClient.httpClient(httpThreads);
+        nodes = cluster.nodes().stream()
+                .map(node -> new KvClient(http, node.http(), GRACE).with(token))
+                .toList();
+        compactor = new Compactor(nodes, watchers, history, options.random(COMPACTOR));
+    }
 
     /**
      * Starts the clients, for each node one probe that writes and one that reads, a few clients whose calls are about
@@ -97,18 +101,24 @@ compactor = new Compactor(nodes, watchers, history, options.random(COMPACTOR));
      */
     static Load start(LocalCluster cluster, TortureOptions options, History history) {
         List<NodeProcess> nodes = cluster.nodes();
-        
+
         String token = options.tokens() ? token(nodes.get(0)) : "";
         Load load = new Load(cluster, token, options, history);
-List<KvClient> clients = load.nodes;
+        List<KvClient> clients = load.nodes;
         for (int i = 0; i < options.clients(); i++) {
             // Every other client: so each API sees what the other has written.
             boolean speaksEtcd = options.etcd() && i % 2 == 1;
-            load.run(new Steps(i, nodes.size(), options.random(i)), load.recorders(i, nodes, speaksEtcd, history), load::awaitTurn);
+            load.run(
+                    new Steps(i, nodes.size(), options.random(i)),
+                    load.recorders(i, nodes, speaksEtcd, history),
+                    load::awaitTurn);
         }
         for (int i = 0; i < nodes.size(); i++) {
             load.run(Probes.writes(i), load.recorders(FIRST_PROBE + i, nodes, false, history), load::awaitTurn);
-            load.run(Probes.reads(i, nodes.size()), load.recorders(FIRST_READER + i, nodes, false, history), load::awaitTurnToRead);
+            load.run(
+                    Probes.reads(i, nodes.size()),
+                    load.recorders(FIRST_READER + i, nodes, false, history),
+                    load::awaitTurnToRead);
         }
         List<Node> named = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
@@ -136,37 +146,49 @@ List<KvClient> clients = load.nodes;
         }
         load.watchers.forEach(watcher -> load.watching.add(load.threads.submit(watcher)));
         if (options.everything()) {
-load.clients.add(load.threads.submit(() -> load.compactor.run(load::awaitTurn)));
-}
-return load;
-}
+            load.clients.add(load.threads.submit(() -> load.compactor.run(load::awaitTurn)));
+        }
+        return load;
+    }
 
-/** Begins or ends a pause of all clients but the watchers and the probes that read. */
-void pause(boolean pause) { paused = pause; }
+    /** Begins or ends a pause of all clients but the watchers and the probes that read. */
+    void pause(boolean pause) {
+        paused = pause;
+    }
 
-/** Whether they all have finished their last call before the pause. */
-boolean hasPaused() { return waiting.get() == clients.size() - nodes.size(); }
+    /** Whether they all have finished their last call before the pause. */
+    boolean hasPaused() {
+        return waiting.get() == clients.size() - nodes.size();
+    }
 
-/** Blocks a client during a pause. Returns whether it is to stop. */
-private boolean awaitTurn() {
-if (paused) {
-waiting.incrementAndGet();
-while (paused && !stopped) { Poll.pause(PAUSE); }
-waiting.decrementAndGet();
-}
-return stopped;
-}
+    /** Blocks a client during a pause. Returns whether it is to stop. */
+    private boolean awaitTurn() {
+        if (paused) {
+            waiting.incrementAndGet();
+            while (paused && !stopped) {
+                Poll.pause(PAUSE);
+            }
+            waiting.decrementAndGet();
+        }
+        return stopped;
+    }
 
-/** Slows a client down during a pause, which leaves the processors to the nodes that restart. */
-private boolean awaitTurnToRead() {
-if (paused) { Poll.pause(PAUSE); }
-return stopped;
-}
+    /** Slows a client down during a pause, which leaves the processors to the nodes that restart. */
+    private boolean awaitTurnToRead() {
+        if (paused) {
+            Poll.pause(PAUSE);
+        }
+        return stopped;
+    }
 
-Compactor compactor() { return compactor; }
+    Compactor compactor() {
+        return compactor;
+    }
 
-/** How many requests about single keys have succeeded with etcd's API. */
-long etcdResponses() { return etcdResponses.sum(); }
+    /** How many requests about single keys have succeeded with etcd's API. */
+    long etcdResponses() {
+        return etcdResponses.sum();
+    }
 
     /** Makes a token that allows to write all keys, and nothing else. */
     private static String token(NodeProcess node) {
@@ -193,19 +215,19 @@ long etcdResponses() { return etcdResponses.sum(); }
         return List.copyOf(multiKeyCalls);
     }
 
-private List<RecordingClient> recorders(int process, List<NodeProcess> named, boolean speaksEtcd, History history) {
-List<RecordingClient> recorders = new ArrayList<>();
-for (int i = 0; i < nodes.size(); i++) {
-KvClient client = nodes.get(i);
-RecordCalls records = speaksEtcd ? client.byEtcdsApi(etcdResponses::increment) : client;
-recorders.add(new RecordingClient(process, named.get(i).id(), client, records, history));
-}
-return recorders;
-}
+    private List<RecordingClient> recorders(int process, List<NodeProcess> named, boolean speaksEtcd, History history) {
+        List<RecordingClient> recorders = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            KvClient client = nodes.get(i);
+            RecordCalls records = speaksEtcd ? client.byEtcdsApi(etcdResponses::increment) : client;
+            recorders.add(new RecordingClient(process, named.get(i).id(), client, records, history));
+        }
+        return recorders;
+    }
 
-private void run(Iterator<Step> steps, List<RecordingClient> recorders, BooleanSupplier stops) {
-clients.add(threads.submit(new TortureClient(steps, recorders, stops)));
-}
+    private void run(Iterator<Step> steps, List<RecordingClient> recorders, BooleanSupplier stops) {
+        clients.add(threads.submit(new TortureClient(steps, recorders, stops)));
+    }
 
     /**
      * Lets every client finish its call. Those who watch go on until they have heard of everything.

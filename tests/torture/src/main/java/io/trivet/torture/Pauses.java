@@ -70,7 +70,9 @@ final class Pauses implements Clients, Prelude.Cutover {
                     .storeRevision();
             for (NodeProcess node : cluster.nodes()) {
                 Operator.await(
-                        node, "has the last write", () -> node.client().get(LEASED).ok());
+                        node,
+                        "has the last write",
+                        () -> node.client().get(LEASED).ok());
             }
             load.compactor().awaitWatchers(last);
             history.compacting(last + 1);

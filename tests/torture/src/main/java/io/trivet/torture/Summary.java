@@ -1,7 +1,7 @@
 package io.trivet.torture;
 
-import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.fault.FaultEvent;
+import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.Operation.Outcome;
@@ -71,7 +71,8 @@ final class Summary {
                 struck().collect(Collectors.groupingBy(FaultEvent::kind, TreeMap::new, Collectors.counting()));
         line("%-24s %10s", "faults injected", kinds.isEmpty() ? "none" : "times");
         kinds.forEach((kind, times) -> line("%-24s %,10d", kind, times));
-        result.faults().stream().filter(fault -> fault.skipped() || fault.kind().equals(Quiet.NAME))
+        result.faults().stream()
+                .filter(fault -> fault.skipped() || fault.kind().equals(Quiet.NAME))
                 .forEach(fault -> line("%-24s %s", fault.kind(), fault.note()));
         result.notRun().forEach((kind, why) -> line("%-24s not run: %s", kind, why));
         line("");

@@ -1,17 +1,17 @@
 package io.trivet.torture;
 
-import io.trivet.torture.prelude.Upgrade;
-import io.trivet.torture.prelude.Takeover;
-import io.trivet.torture.prelude.Restore;
-import io.trivet.torture.prelude.Prelude;
-import java.util.Optional;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.fault.FaultPlan;
 import io.trivet.torture.options.Arguments;
 import io.trivet.torture.options.UsageException;
+import io.trivet.torture.prelude.Prelude;
+import io.trivet.torture.prelude.Restore;
+import io.trivet.torture.prelude.Takeover;
+import io.trivet.torture.prelude.Upgrade;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -44,11 +44,16 @@ record TortureOptions(
         int atOnce,
         boolean tls,
         boolean tokens,
-        boolean etcd, boolean everything, String after, Optional<Path> upgradeFrom, boolean holdLevel, Path report) {
+        boolean etcd,
+        boolean everything,
+        String after,
+        Optional<Path> upgradeFrom,
+        boolean holdLevel,
+        Path report) {
 
     private static final String RESTORE = "restore";
-private static final String TAKEOVER = "takeover";
-private static final int DEFAULT_SECONDS = 60;
+    private static final String TAKEOVER = "takeover";
+    private static final int DEFAULT_SECONDS = 60;
     private static final int DEFAULT_NODES = 3;
     private static final int DEFAULT_CLIENTS = 8;
     private static final int LONGEST_SECONDS = 86_400;
@@ -65,17 +70,17 @@ private static final int DEFAULT_SECONDS = 60;
         int seconds = DEFAULT_SECONDS;
         long seed = ThreadLocalRandom.current().nextInt(1_000_000);
         int nodes = 0;
-int observers = -1;
+        int observers = -1;
         int clients = DEFAULT_CLIENTS;
         List<String> faults = kinds;
         int atOnce = FaultPlan.LANES;
         boolean tls = false;
         boolean tokens = false;
         boolean etcd = false;
-boolean everything = false;
-String after = "";
-Optional<Path> upgradeFrom = Optional.empty();
-boolean holdLevel = false;
+        boolean everything = false;
+        String after = "";
+        Optional<Path> upgradeFrom = Optional.empty();
+        boolean holdLevel = false;
         Path report = null;
         Arguments words = new Arguments(arguments);
         while (words.more()) {
@@ -90,24 +95,27 @@ boolean holdLevel = false;
                 case "--tls" -> tls = true;
                 case "--tokens" -> tokens = true;
                 case "--etcd" -> etcd = true;
-case "--everything" -> everything = true;
-case "--after" -> after = words.oneOf(List.of(RESTORE, TAKEOVER));
-case "--upgrade-from" -> upgradeFrom = Optional.of(Path.of(words.value()).toAbsolutePath());
-case "--hold-level" -> holdLevel = true;
+                case "--everything" -> everything = true;
+                case "--after" -> after = words.oneOf(List.of(RESTORE, TAKEOVER));
+                case "--upgrade-from" ->
+                    upgradeFrom = Optional.of(Path.of(words.value()).toAbsolutePath());
+                case "--hold-level" -> holdLevel = true;
                 case "--report" -> report = Path.of(words.value()).toAbsolutePath();
                 default -> throw words.unknown();
             }
         }
         everything |= !after.isEmpty() || upgradeFrom.isPresent();
-if (observers < 0) { observers = everything ? 1 : 0; }
-nodes = nodes == 0 ? DEFAULT_NODES + (everything ? observers : 0) : nodes;
-if (everything && (observers == 0 || nodes - observers < DEFAULT_NODES || clients < 2)) {
-throw new UsageException("--everything needs at least three voters, one observer and two clients");
-} else if (holdLevel && upgradeFrom.isEmpty()) {
-throw new UsageException("--hold-level needs --upgrade-from, with a release of a lower level");
-} else if (!after.isEmpty() && upgradeFrom.isPresent()) {
-throw new UsageException("--after and --upgrade-from exclude each other");
-} else if (observers >= nodes) {
+        if (observers < 0) {
+            observers = everything ? 1 : 0;
+        }
+        nodes = nodes == 0 ? DEFAULT_NODES + (everything ? observers : 0) : nodes;
+        if (everything && (observers == 0 || nodes - observers < DEFAULT_NODES || clients < 2)) {
+            throw new UsageException("--everything needs at least three voters, one observer and two clients");
+        } else if (holdLevel && upgradeFrom.isEmpty()) {
+            throw new UsageException("--hold-level needs --upgrade-from, with a release of a lower level");
+        } else if (!after.isEmpty() && upgradeFrom.isPresent()) {
+            throw new UsageException("--after and --upgrade-from exclude each other");
+        } else if (observers >= nodes) {
             throw new UsageException("--observers takes less than --nodes, so that some vote");
         }
         Path folder = report != null ? report : ProjectRoot.find().folder().resolve("data/torture/seed-" + seed);
@@ -119,7 +127,14 @@ throw new UsageException("--after and --upgrade-from exclude each other");
                 clients,
                 List.copyOf(faults),
                 atOnce,
-                tls || everything, tokens || everything, etcd || everything, everything, after, upgradeFrom, holdLevel, folder);
+                tls || everything,
+                tokens || everything,
+                etcd || everything,
+                everything,
+                after,
+                upgradeFrom,
+                holdLevel,
+                folder);
     }
 
     private static List<String> faults(String names, List<String> kinds) throws UsageException {
@@ -137,15 +152,15 @@ throw new UsageException("--after and --upgrade-from exclude each other");
     }
 
     /** What precedes the faults, if anything. */
-Optional<Prelude> prelude() {
-return switch (after) {
-case RESTORE -> Optional.of(new Restore());
-case TAKEOVER -> Optional.of(new Takeover());
-default -> upgradeFrom.map(old -> new Upgrade(new ProjectRoot(old), holdLevel));
-};
-}
+    Optional<Prelude> prelude() {
+        return switch (after) {
+            case RESTORE -> Optional.of(new Restore());
+            case TAKEOVER -> Optional.of(new Takeover());
+            default -> upgradeFrom.map(old -> new Upgrade(new ProjectRoot(old), holdLevel));
+        };
+    }
 
-/** What a client draws its steps from. */
+    /** What a client draws its steps from. */
     Random random(int client) {
         return new Random(seed * 1_000_003L + client);
     }
@@ -155,12 +170,14 @@ default -> upgradeFrom.map(old -> new Upgrade(new ProjectRoot(old), holdLevel));
         return "bin/torture --seconds " + length.toSeconds() + " --seed " + seed + " --nodes " + nodes
                 + (observers > 0 ? " --observers " + observers : "") + " --clients " + clients + " --faults "
                 + (faults.isEmpty() ? "none" : String.join(",", faults))
-                + " --at-once " + atOnce + features(); }
+                + " --at-once " + atOnce + features();
+    }
 
-private String features() {
-if (!everything) {
-return (tls ? " --tls" : "") + (tokens ? " --tokens" : "") + (etcd ? " --etcd" : "");
-}
-return " --everything" + (after.isEmpty() ? "" : " --after " + after) + upgradeFrom.map(old -> " --upgrade-from " + old).orElse("") + (holdLevel ? " --hold-level" : "");
-}
+    private String features() {
+        if (!everything) {
+            return (tls ? " --tls" : "") + (tokens ? " --tokens" : "") + (etcd ? " --etcd" : "");
+        }
+        return " --everything" + (after.isEmpty() ? "" : " --after " + after)
+                + upgradeFrom.map(old -> " --upgrade-from " + old).orElse("") + (holdLevel ? " --hold-level" : "");
+    }
 }

@@ -1,10 +1,5 @@
 package io.trivet.torture;
 
-import io.trivet.torture.prelude.Prelude;
-import io.trivet.torture.fault.operator.Quiet;
-import io.trivet.torture.fault.operator.MemberChange;
-import io.trivet.torture.fault.Alarms;
-import io.trivet.torture.cluster.Operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.torture.LeaderWatch.LeaderSpan;
 import io.trivet.torture.client.ReadOptions;
@@ -13,15 +8,18 @@ import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.cluster.Own;
 import io.trivet.torture.cluster.Poll;
-import io.trivet.torture.cluster.SoundnessProbe;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.ExpiryCheck;
+import io.trivet.torture.fault.Alarms;
 import io.trivet.torture.fault.FaultEvent;
 import io.trivet.torture.fault.FaultPlan;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.choice.FaultChoice;
+import io.trivet.torture.fault.operator.MemberChange;
+import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.HistoryChecker;
 import io.trivet.torture.history.HistoryFile;
@@ -31,6 +29,7 @@ import io.trivet.torture.lock.LockClient;
 import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Replay;
+import io.trivet.torture.prelude.Prelude;
 import io.trivet.torture.report.HtmlPage;
 import io.trivet.torture.watch.Event;
 import io.trivet.torture.watch.RevisionTimes;
@@ -58,7 +57,7 @@ final class TortureRun {
 
     private static final String NO_REPAIR = "no node reports damage or repairs itself without a fault";
 
-private static final Duration START = Operator.TIMEOUT;
+    private static final Duration START = Operator.TIMEOUT;
     private static final Duration PROGRESS = Duration.ofSeconds(5);
     private static final Duration TRY = Duration.ofMillis(500);
 
@@ -72,22 +71,22 @@ private static final Duration START = Operator.TIMEOUT;
     private static final int LOSS_PERCENT = 10;
 
     /** So that members which restart or join often need a snapshot. */
-private static final String SNAPSHOT_ENTRIES = "500";
+    private static final String SNAPSHOT_ENTRIES = "500";
 
-/** How many writes precede a prelude. */
-private static final int FIRST_WRITES = 100;
+    /** How many writes precede a prelude. */
+    private static final int FIRST_WRITES = 100;
 
-/** The last quiet moment lasts this part of the run. */
-private static final int QUIET_PART = 4;
+    /** The last quiet moment lasts this part of the run. */
+    private static final int QUIET_PART = 4;
 
-private static final Duration LAST_READ = Duration.ofSeconds(60);
+    private static final Duration LAST_READ = Duration.ofSeconds(60);
 
     /** Begin the keys that change also without a recorded call. */
     private static final List<String> UNRECORDED =
             List.of(MultiKeyClient.FILLER, ExpiringClient.PREFIX, LockClient.PREFIX, FaultRunner.KEYS);
 
     private final TortureOptions options;
-private final Optional<Prelude> prelude;
+    private final Optional<Prelude> prelude;
     private final PrintStream out = System.out;
     private final History history = new History();
     private final Map<String, List<String>> checks = new LinkedHashMap<>();
@@ -96,7 +95,7 @@ private final Optional<Prelude> prelude;
 
     TortureRun(TortureOptions options) {
         this.options = options;
-this.prelude = options.prelude();
+        this.prelude = options.prelude();
     }
 
     /**
@@ -108,15 +107,15 @@ this.prelude = options.prelude();
         Files.createDirectories(options.report());
         out.println(options.command());
         FaultChoice named = FaultChoice.named(options.faults());
-FaultChoice faults = options.holdLevel() ? named.atAHeldLevel() : named;
+        FaultChoice faults = options.holdLevel() ? named.atAHeldLevel() : named;
         faults.notRun().forEach((kind, why) -> out.println("  not run: " + kind + ", " + why));
         FaultPlan plan =
                 FaultPlan.of(options.seed(), faults.possible(), options.length(), options.nodes(), options.atOnce());
         out.println(plan);
         TortureResult result;
         try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {
-prelude.ifPresent(first -> first.prepare(cluster));
-cluster.startAll();
+            prelude.ifPresent(first -> first.prepare(cluster));
+            cluster.startAll();
             cluster.awaitReady(START);
             observe(cluster);
             result = torture(cluster, plan, faults.notRun());
@@ -158,10 +157,10 @@ cluster.startAll();
         ClusterSpec encrypted = options.tls() ? plain.withTls() : plain;
         ClusterSpec spec = options.tokens() ? encrypted.withTokens() : encrypted;
         if (options.everything()) {
-spec = spec.with("raft.snapshot_log_entries", SNAPSHOT_ENTRIES);
-} else if (options.observers() > 0) {
-spec = spec.withOwn(Own.NETWORK);
-}
+            spec = spec.with("raft.snapshot_log_entries", SNAPSHOT_ENTRIES);
+        } else if (options.observers() > 0) {
+            spec = spec.withOwn(Own.NETWORK);
+        }
         String more = System.getenv("TRIVET_JAVA_OPTS");
         return more == null ? spec : spec.withJavaOptions(more);
     }
@@ -170,88 +169,104 @@ spec = spec.withOwn(Own.NETWORK);
             throws IOException, InterruptedException {
         try (LeaderWatch leaders = new LeaderWatch(cluster);
                 Load load = Load.start(cluster, options, history)) {
-long start = System.nanoTime();
-Pauses pauses = new Pauses(cluster, load, history);
-prelude.ifPresent(first -> attempt("the " + first.name() + " succeeds", () -> {
-Poll.until("the clients have written and compacted", START, () -> history.acknowledged() >= FIRST_WRITES && load.compactor().compactions() > 0);
-first.play(cluster, pauses);
-notes.add("the " + first.name() + " was over after " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
-}));
-List<FaultEvent> events = List.of();
-long end = System.nanoTime();
-if (checks.values().stream().allMatch(List::isEmpty)) {
-try (FaultRunner faults = FaultRunner.start(cluster, plan, pauses)) {
-end = strikeAndCheck(cluster, load, faults, leaders);
-events = faults.events();
-}
-} else {
-checks.put(NO_REPAIR, new Alarms().unexcused(cluster.nodes()));
-}
-return new TortureResult(options, start, end, history.operations(), events, notRun, leaders.leaderSpans(), checks, notes);
-}
-}
-
-/** A step at which the cluster fails is a violation. */
-private void attempt(String check, Runnable step) {
-try {
-step.run();
-checks.put(check, List.of());
-} catch (IllegalStateException e) {
-checks.put(check, List.of(String.valueOf(e.getMessage())));
-}
-}
-
-/** Whatever the plan had time for: a member change, and restarts in a quiet moment. */
-private void lastFaults(FaultRunner faults) {
-faults.strike(new FaultPlan.Planned(Duration.ZERO, Duration.ZERO, new MemberChange(), MemberChange.ROLE, options.seed()));
-faults.strike(new FaultPlan.Planned(Duration.ZERO, options.length().dividedBy(QUIET_PART), new Quiet(), Quiet.AFTER_COMPACTION, options.seed()));
-}
-
-/** Returns when the clients stopped. */
-private long strikeAndCheck(LocalCluster cluster, Load load, FaultRunner faults, LeaderWatch leaders) throws IOException, InterruptedException {
-Usage before = Usage.of(cluster, load, history.operations());
-long start = System.nanoTime();
-            Duration left = options.length();
-            while (left.toMillis() > 0) {
-                Poll.pause(left.compareTo(PROGRESS) < 0 ? left : PROGRESS);
-                left = options.length().minusNanos(System.nanoTime() - start);
-                progress(System.nanoTime() - start, leaders, faults);
-            }
-            faults.await();
-            faults.problems()
-                    .forEach(
-                            problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
-            checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", liveness(cluster));
-            if (options.everything()) {
-lastFaults(faults);
-Usage usage = Usage.of(cluster, load, history.operations()).since(before).with("nodes that require TLS and a token", Usage.secured(cluster));
-notes.add(usage.toString());
-checks.put("every feature was used", usage.unused());
-}
-faults.healAll(LIVENESS);
-if (options.holdLevel()) {
-attempt("the level is held, and then rises", () -> prelude.orElseThrow().finish(cluster));
-}
-            if (options.nodes() > 1) {
-                moveLeader(cluster);
-            }
-            Poll.pause(AFTERMATH);
-            load.stop();
+            long start = System.nanoTime();
+            Pauses pauses = new Pauses(cluster, load, history);
+            prelude.ifPresent(first -> attempt("the " + first.name() + " succeeds", () -> {
+                Poll.until(
+                        "the clients have written and compacted",
+                        START,
+                        () -> history.acknowledged() >= FIRST_WRITES
+                                && load.compactor().compactions() > 0);
+                first.play(cluster, pauses);
+                notes.add("the " + first.name() + " was over after "
+                        + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
+            }));
+            List<FaultEvent> events = List.of();
             long end = System.nanoTime();
-            checks.put("Kv-Modified is the time of the write", wrongTimes(cluster));
-            checks.put("every node shows every key", readAll(cluster));
-            List<Watcher> watchers = load.watchers();
-            checks.put("no node fails more than its faults excuse", faults.violations());
-            List<String> unsound = Operator.check(cluster.nodes(), LIVENESS);
-            checks.put(
-                    "all replicas hold the same, byte for byte",
-                    unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
-            checks.put(NO_REPAIR, faults.falseAlarms());
-            problems.addAll(faults.problems());
-            problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
-            check(load, watchers, leaders.leaderSpans(), faults.events(), end);
-            return end;
-}
+            if (checks.values().stream().allMatch(List::isEmpty)) {
+                try (FaultRunner faults = FaultRunner.start(cluster, plan, pauses)) {
+                    end = strikeAndCheck(cluster, load, faults, leaders);
+                    events = faults.events();
+                }
+            } else {
+                checks.put(NO_REPAIR, new Alarms().unexcused(cluster.nodes()));
+            }
+            return new TortureResult(
+                    options, start, end, history.operations(), events, notRun, leaders.leaderSpans(), checks, notes);
+        }
+    }
+
+    /** A step at which the cluster fails is a violation. */
+    private void attempt(String check, Runnable step) {
+        try {
+            step.run();
+            checks.put(check, List.of());
+        } catch (IllegalStateException e) {
+            checks.put(check, List.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Whatever the plan had time for: a member change, and restarts in a quiet moment. */
+    private void lastFaults(FaultRunner faults) {
+        faults.strike(new FaultPlan.Planned(
+                Duration.ZERO, Duration.ZERO, new MemberChange(), MemberChange.ROLE, options.seed()));
+        faults.strike(new FaultPlan.Planned(
+                Duration.ZERO,
+                options.length().dividedBy(QUIET_PART),
+                new Quiet(),
+                Quiet.AFTER_COMPACTION,
+                options.seed()));
+    }
+
+    /** Returns when the clients stopped. */
+    private long strikeAndCheck(LocalCluster cluster, Load load, FaultRunner faults, LeaderWatch leaders)
+            throws IOException, InterruptedException {
+        Usage before = Usage.of(cluster, load, history.operations());
+        long start = System.nanoTime();
+        Duration left = options.length();
+        while (left.toMillis() > 0) {
+            Poll.pause(left.compareTo(PROGRESS) < 0 ? left : PROGRESS);
+            left = options.length().minusNanos(System.nanoTime() - start);
+            progress(System.nanoTime() - start, leaders, faults);
+        }
+        faults.await();
+        faults.problems()
+                .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
+        checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", liveness(cluster));
+        if (options.everything()) {
+            lastFaults(faults);
+            Usage usage = Usage.of(cluster, load, history.operations())
+                    .since(before)
+                    .with("nodes that require TLS and a token", Usage.secured(cluster));
+            notes.add(usage.toString());
+            checks.put("every feature was used", usage.unused());
+        }
+        faults.healAll(LIVENESS);
+        if (options.holdLevel()) {
+            attempt(
+                    "the level is held, and then rises",
+                    () -> prelude.orElseThrow().finish(cluster));
+        }
+        if (options.nodes() > 1) {
+            moveLeader(cluster);
+        }
+        Poll.pause(AFTERMATH);
+        load.stop();
+        long end = System.nanoTime();
+        checks.put("Kv-Modified is the time of the write", wrongTimes(cluster));
+        checks.put("every node shows every key", readAll(cluster));
+        List<Watcher> watchers = load.watchers();
+        checks.put("no node fails more than its faults excuse", faults.violations());
+        List<String> unsound = Operator.check(cluster.nodes(), LIVENESS);
+        checks.put(
+                "all replicas hold the same, byte for byte",
+                unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
+        checks.put(NO_REPAIR, faults.falseAlarms());
+        problems.addAll(faults.problems());
+        problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
+        check(load, watchers, leaders.leaderSpans(), faults.events(), end);
+        return end;
+    }
 
     /**
      * Has the leader change under load, whatever the faults were: the writes that clients repeat in the end are of an

@@ -41,7 +41,8 @@ record Usage(Map<String, Long> counts) {
         counts.put("compactions", load.compactor().compactions());
         counts.put("member changes", (long) cluster.operator().memberChanges());
         counts.put(
-                "restarts", cluster.nodes().stream().mapToLong(node -> node.starts() - 1L).sum());
+                "restarts",
+                cluster.nodes().stream().mapToLong(node -> node.starts() - 1L).sum());
         return new Usage(counts);
     }
 

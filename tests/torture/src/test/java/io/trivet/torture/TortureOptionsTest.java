@@ -3,7 +3,6 @@ package io.trivet.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import io.trivet.torture.options.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TortureOptionsTest {
 
@@ -40,15 +40,19 @@ class TortureOptionsTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"--everything", "--everything --after restore", "--everything --upgrade-from /old --hold-level"})
-void when_everythingIsOn_then_thereIsAnObserverBesideThreeVoters(String line) throws Exception {
-TortureOptions options = parse(line + " --seed 1 --report /r");
-assertEquals(List.of(true, true, true), List.of(options.tls(), options.tokens(), options.etcd()));
-assertEquals("bin/torture --seconds 60 --seed 1 --nodes 4 --observers 1 --clients 8 --faults kill,pause --at-once 2 " + line, options.command());
-}
+    @ValueSource(
+            strings = {"--everything", "--everything --after restore", "--everything --upgrade-from /old --hold-level"})
+    void when_everythingIsOn_then_thereIsAnObserverBesideThreeVoters(String line) throws Exception {
+        TortureOptions options = parse(line + " --seed 1 --report /r");
+        assertEquals(List.of(true, true, true), List.of(options.tls(), options.tokens(), options.etcd()));
+        assertEquals(
+                "bin/torture --seconds 60 --seed 1 --nodes 4 --observers 1 --clients 8 --faults kill,pause --at-once 2 "
+                        + line,
+                options.command());
+    }
 
-@ParameterizedTest
-@CsvSource(
+    @ParameterizedTest
+    @CsvSource(
             delimiter = '|',
             value = {
                 "--seconds|--seconds needs a value",
@@ -58,10 +62,10 @@ assertEquals("bin/torture --seconds 60 --seed 1 --nodes 4 --observers 1 --client
                 "--faults kill,|there is no fault ; there are none, kill, pause",
                 "--observers 3|--observers takes less than --nodes, so that some vote",
                 "--everything --nodes 3|--everything needs at least three voters, one observer and two clients",
-"--after flood|--after takes restore, takeover, not flood",
-"--hold-level|--hold-level needs --upgrade-from, with a release of a lower level",
-"--after restore --upgrade-from old|--after and --upgrade-from exclude each other",
-"now|there is no option now"
+                "--after flood|--after takes restore, takeover, not flood",
+                "--hold-level|--hold-level needs --upgrade-from, with a release of a lower level",
+                "--after restore --upgrade-from old|--after and --upgrade-from exclude each other",
+                "now|there is no option now"
             })
     void when_lineIsWrong_then_oneSentenceSaysWhy(String line, String sentence) {
         assertEquals(

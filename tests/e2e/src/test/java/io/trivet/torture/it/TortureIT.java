@@ -35,33 +35,28 @@ class TortureIT {
     @Test
     @Tag("gate")
     void when_everythingIsOnAndProcessesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
-        torture(
-                Seed.announce("TortureIT", 2),
-                "--seconds",
-                "6",
-                "--faults",
-                "kill,pause,transfer",
-                "--everything"); }
+        torture(Seed.announce("TortureIT", 2), "--seconds", "6", "--faults", "kill,pause,transfer", "--everything");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"restore", "takeover"})
-@Tag("release:torture-after")
-void when_theClusterSucceedsAnother_then_everyCheckHolds(String after) throws Exception {
-tortureWithEverything("--after", after);
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"restore", "takeover"})
+    @Tag("release:torture-after")
+    void when_theClusterSucceedsAnother_then_everyCheckHolds(String after) throws Exception {
+        tortureWithEverything("--after", after);
+    }
 
-@Test
-@Tag("release:upgrade-torture")
-void when_theLastReleaseIsUpgradedUnderLoad_then_everyCheckHolds() throws Exception {
-tortureWithEverything("--upgrade-from", Release.V0_6.build().folder().toString());
-}
+    @Test
+    @Tag("release:upgrade-torture")
+    void when_theLastReleaseIsUpgradedUnderLoad_then_everyCheckHolds() throws Exception {
+        tortureWithEverything("--upgrade-from", Release.V0_6.build().folder().toString());
+    }
 
-/** With the last release of a lower level. Long values are stored in its format, until the level rises under load. */
-@Test
-@Tag("release:upgrade-torture")
-void when_theLevelIsHeld_then_everyCheckHolds() throws Exception {
-tortureWithEverything("--upgrade-from", Release.V0_5.build().folder().toString(), "--hold-level");
-}
+    /** With the last release of a lower level. Long values are stored in its format, until the level rises under load. */
+    @Test
+    @Tag("release:upgrade-torture")
+    void when_theLevelIsHeld_then_everyCheckHolds() throws Exception {
+        tortureWithEverything("--upgrade-from", Release.V0_5.build().folder().toString(), "--hold-level");
+    }
 
     /** With an observer behind a lossy line, besides three that vote. */
     @Test
@@ -96,12 +91,12 @@ tortureWithEverything("--upgrade-from", Release.V0_5.build().folder().toString()
     }
 
     private static void tortureWithEverything(String... prelude) throws IOException {
-List<String> options = new ArrayList<>(List.of(prelude));
-options.addAll(List.of("--seconds", "12", "--faults", "kill,kill-all,transfer,members"));
-torture(Seed.ofCommit("TortureIT"), options.toArray(String[]::new));
-}
+        List<String> options = new ArrayList<>(List.of(prelude));
+        options.addAll(List.of("--seconds", "12", "--faults", "kill,kill-all,transfer,members"));
+        torture(Seed.ofCommit("TortureIT"), options.toArray(String[]::new));
+    }
 
-/** Returns the folder of the report. */
+    /** Returns the folder of the report. */
     private static Path torture(Seed seed, String... options) throws IOException {
         Path report = Path.of("target", "it", "torture").toAbsolutePath();
         List<String> command = new ArrayList<>(

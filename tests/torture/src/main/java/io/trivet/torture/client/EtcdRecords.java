@@ -24,11 +24,11 @@ final class EtcdRecords implements RecordCalls {
     private static final int OUT_OF_SPACE = 8;
 
     private final KvClient client;
-private final Runnable succeeded;
+    private final Runnable succeeded;
 
     EtcdRecords(KvClient client, Runnable succeeded) {
-this.client = client;
-this.succeeded = succeeded;
+        this.client = client;
+        this.succeeded = succeeded;
     }
 
     @Override
@@ -102,14 +102,13 @@ this.succeeded = succeeded;
 
     private CompletableFuture<Reply> call(
             String name, Map<String, Object> body, @Nullable Duration timeout, Function<JsonNode, Answered> success) {
-        return client.gatewayAsync("/v3/kv/" + name, body, timeout)
-                .thenApply(reply -> {
-if (reply instanceof Answered answer && answer.status() == 200) {
-succeeded.run();
-return success.apply(answer.json());
-}
-return reply instanceof Answered answer ? failed(answer) : reply;
-});
+        return client.gatewayAsync("/v3/kv/" + name, body, timeout).thenApply(reply -> {
+            if (reply instanceof Answered answer && answer.status() == 200) {
+                succeeded.run();
+                return success.apply(answer.json());
+            }
+            return reply instanceof Answered answer ? failed(answer) : reply;
+        });
     }
 
     private static Answered failed(Answered answer) {

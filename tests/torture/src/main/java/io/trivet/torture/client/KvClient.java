@@ -80,12 +80,12 @@ public final class KvClient implements RecordCalls {
     }
 
     /**
- * Single records of the same node by etcd's API.
- *
- * @param succeeded runs for each successful response of that API
- */
-public RecordCalls byEtcdsApi(Runnable succeeded) {
-return new EtcdRecords(this, succeeded);
+     * Single records of the same node by etcd's API.
+     *
+     * @param succeeded runs for each successful response of that API
+     */
+    public RecordCalls byEtcdsApi(Runnable succeeded) {
+        return new EtcdRecords(this, succeeded);
     }
 
     /** {@code POST} to a call of etcd's API. */

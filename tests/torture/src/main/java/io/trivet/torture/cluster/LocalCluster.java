@@ -32,7 +32,7 @@ public final class LocalCluster implements AutoCloseable {
     private final List<NodeProcess> nodes;
     private final AtomicInteger observers = new AtomicInteger();
     private final Operator operator = new Operator(this);
-private final @Nullable Namespaces namespaces;
+    private final @Nullable Namespaces namespaces;
     private final Optional<Links> links;
     private final ExecutorService clientThreads;
     private final Thread shutdownHook = new Thread(this::release, "kill-cluster");
@@ -88,16 +88,23 @@ private final @Nullable Namespaces namespaces;
     }
 
     /** The last nodes, which do not vote. */
-public List<NodeProcess> observers() { return nodes.subList(voters(), nodes.size()); }
+    public List<NodeProcess> observers() {
+        return nodes.subList(voters(), nodes.size());
+    }
 
-public Operator operator() { return operator; }
+    public Operator operator() {
+        return operator;
+    }
 
-/** The cluster's level, as its leader tells it. */
-public int level() {
-return operator.call("the leader tells the level", leader -> leader.call("GET", "/v1/cluster")).json().path("level").asInt();
-}
+    /** The cluster's level, as its leader tells it. */
+    public int level() {
+        return operator.call("the leader tells the level", leader -> leader.call("GET", "/v1/cluster"))
+                .json()
+                .path("level")
+                .asInt();
+    }
 
-/** Makes the last nodes observers, and waits until they are. */
+    /** Makes the last nodes observers, and waits until they are. */
     public void demoteLast(int count, Duration limit) {
         for (NodeProcess node : nodes.subList(nodes.size() - count, nodes.size())) {
             Poll.until(

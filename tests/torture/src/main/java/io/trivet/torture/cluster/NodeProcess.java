@@ -27,8 +27,8 @@ public final class NodeProcess {
     private ProjectRoot release;
     private @Nullable Process process;
     private boolean paused;
- private List<String> configured = List.of();
- private int starts;
+    private List<String> configured = List.of();
+    private int starts;
 
     NodeProcess(NodeSetup setup, ProjectRoot release) {
         this.setup = setup;
@@ -97,12 +97,16 @@ public final class NodeProcess {
     }
 
     /** Sets further words for its command line, from its next start on. */
-public synchronized void configure(List<String> options) { configured = options; }
+    public synchronized void configure(List<String> options) {
+        configured = options;
+    }
 
-/** How often it was started. */
-public synchronized int starts() { return starts; }
+    /** How often it was started. */
+    public synchronized int starts() {
+        return starts;
+    }
 
-/** Starts the process; does not wait until it serves. */
+    /** Starts the process; does not wait until it serves. */
     public void start() {
         start(List.of());
     }
@@ -120,13 +124,13 @@ public synchronized int starts() { return starts; }
                 "--config",
                 setup.config().toString()));
         command.addAll(configured);
-command.addAll(options);
+        command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(setup.log().toFile()));
         builder.environment().putAll(setup.environment());
         try {
             process = builder.start();
-starts++;
+            starts++;
             paused = false;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + command, e);

@@ -100,8 +100,8 @@ public final class Operator {
     private static void awaitExit(NodeProcess node, int code) {
         OptionalInt status = node.awaitExit(TIMEOUT);
         if (!status.equals(OptionalInt.of(code))) {
-            throw new IllegalStateException(
-                    node + " must exit with code " + code + ", but has " + status + "; its log ends:\n" + node.logTail());
+            throw new IllegalStateException(node + " must exit with code " + code + ", but has " + status
+                    + "; its log ends:\n" + node.logTail());
         }
     }
 
@@ -114,13 +114,16 @@ public final class Operator {
     public Reply.Answered call(String what, Function<KvClient, Reply> request, Predicate<Reply.Answered> wanted) {
         List<Reply> replies = new ArrayList<>();
         try {
-            return Poll.untilPresent(what, TIMEOUT, () -> cluster.leader().flatMap(leader -> {
-                Reply reply = request.apply(leader.client());
-                replies.add(reply);
-                return reply instanceof Reply.Answered answer && wanted.test(answer)
-                        ? Optional.of(answer)
-                        : Optional.empty();
-            }));
+            return Poll.untilPresent(
+                    what,
+                    TIMEOUT,
+                    () -> cluster.leader().flatMap(leader -> {
+                        Reply reply = request.apply(leader.client());
+                        replies.add(reply);
+                        return reply instanceof Reply.Answered answer && wanted.test(answer)
+                                ? Optional.of(answer)
+                                : Optional.empty();
+                    }));
         } catch (IllegalStateException e) {
             Object last = replies.isEmpty() ? "no leader" : replies.get(replies.size() - 1);
             throw new IllegalStateException(
@@ -154,8 +157,12 @@ public final class Operator {
         node.start();
         awaitReady(node);
         if (!observer) {
-            await(node, "votes", () -> List.of("follower", "leader")
-                    .contains(node.client().member(node.id()).path("role").asText()));
+            await(
+                    node,
+                    "votes",
+                    () -> List.of("follower", "leader")
+                            .contains(
+                                    node.client().member(node.id()).path("role").asText()));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.trivet.torture.fault;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.trivet.torture.cluster.NodeProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
  * threads.
  */
 public final class Alarms {
-    private static final Pattern ALARM =
-            Pattern.compile("repairs itself|repaired itself|data is (damaged|corrupt)|replica differs|has forgotten what");
+    private static final Pattern ALARM = Pattern.compile(
+            "repairs itself|repaired itself|data is (damaged|corrupt)|replica differs|has forgotten what");
 
     /** Shows a repair whatever the log says. */
-private static final String REPAIRS = "raft/repairs.json";
+    private static final String REPAIRS = "raft/repairs.json";
 
-/** The lines of a node's log from one on, and before another. */
+    /** The lines of a node's log from one on, and before another. */
     private record Excuse(NodeProcess node, int from, int before) {}
 
     private final Queue<Excuse> excuses = new ConcurrentLinkedQueue<>();
@@ -37,11 +37,13 @@ private static final String REPAIRS = "raft/repairs.json";
             List<String> lines = node.logLines();
             for (int i = 0; i < lines.size(); i++) {
                 if (ALARM.matcher(lines.get(i)).find() && !isExcused(node, i)) {
-                    alarms.add(node + ": " + lines.get(i)); } }
-Path repairs = node.dataDir().resolve(REPAIRS);
-if (Files.exists(repairs) && excuses.stream().noneMatch(excuse -> excuse.node() == node)) {
-alarms.add(node + " has a record of repairs: " + repairs);
-}
+                    alarms.add(node + ": " + lines.get(i));
+                }
+            }
+            Path repairs = node.dataDir().resolve(REPAIRS);
+            if (Files.exists(repairs) && excuses.stream().noneMatch(excuse -> excuse.node() == node)) {
+                alarms.add(node + " has a record of repairs: " + repairs);
+            }
         }
         return alarms;
     }

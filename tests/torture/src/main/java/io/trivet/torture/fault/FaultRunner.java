@@ -27,7 +27,7 @@ public final class FaultRunner implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Clients clients;
-private final Casualties casualties;
+    private final Casualties casualties;
     private final Alarms alarms = new Alarms();
     private final CountDownLatch stop = new CountDownLatch(1);
     private final long start = System.nanoTime();
@@ -38,8 +38,8 @@ private final Casualties casualties;
     private final Thread watch;
 
     private FaultRunner(LocalCluster cluster, FaultPlan plan, Clients clients) {
-this.cluster = cluster;
-this.clients = clients;
+        this.cluster = cluster;
+        this.clients = clients;
         this.casualties = new Casualties(cluster);
         plan.faults()
                 .forEach(
@@ -50,11 +50,11 @@ this.clients = clients;
     /** Starts the plan now, on a cluster whose nodes all run. */
     public static FaultRunner start(LocalCluster cluster, FaultPlan plan) {
         return start(cluster, plan, Clients.NONE);
-}
+    }
 
-/** The same on a cluster under load. */
-public static FaultRunner start(LocalCluster cluster, FaultPlan plan, Clients clients) {
-FaultRunner runner = new FaultRunner(cluster, plan, clients);
+    /** The same on a cluster under load. */
+    public static FaultRunner start(LocalCluster cluster, FaultPlan plan, Clients clients) {
+        FaultRunner runner = new FaultRunner(cluster, plan, clients);
         runner.strikes.forEach(Thread::start);
         runner.watch.start();
         return runner;
@@ -118,7 +118,7 @@ FaultRunner runner = new FaultRunner(cluster, plan, clients);
     }
 
     /** Waits for the time of a fault, causes it, and returns when it is over. */
-public void strike(FaultPlan.Planned planned) {
+    public void strike(FaultPlan.Planned planned) {
         if (stopsWithin(planned.at().minusNanos(System.nanoTime() - start))) {
             return;
         }

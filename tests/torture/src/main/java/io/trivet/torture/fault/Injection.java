@@ -29,7 +29,7 @@ public final class Injection {
     private final FaultPlan.Planned planned;
     private final Casualties casualties;
     private final Alarms alarms;
-private final Clients clients;
+    private final Clients clients;
     private final CountDownLatch stop;
     private final Consumer<String> violations;
     private final Random random;
@@ -43,14 +43,14 @@ private final Clients clients;
             FaultPlan.Planned planned,
             Casualties casualties,
             Alarms alarms,
-Clients clients,
-CountDownLatch stop,
+            Clients clients,
+            CountDownLatch stop,
             Consumer<String> violations) {
         this.cluster = cluster;
         this.planned = planned;
         this.casualties = casualties;
         this.alarms = alarms;
-this.clients = clients;
+        this.clients = clients;
         this.stop = stop;
         this.violations = violations;
         this.random = new Random(planned.seed());
@@ -75,9 +75,11 @@ this.clients = clients;
         return cluster.links().orElseThrow(() -> new IllegalStateException("the nodes share one network"));
     }
 
-    public Clients clients() { return clients; }
+    public Clients clients() {
+        return clients;
+    }
 
-public Variant variant() {
+    public Variant variant() {
         return planned.variant();
     }
 

@@ -1,6 +1,5 @@
 package io.trivet.torture.history;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.Operation.Outcome;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +23,19 @@ public final class History {
     private final ConcurrentMap<String, List<String>> complaints = new ConcurrentHashMap<>();
     private final LongAdder size = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();
-private final AtomicLong compacted = new AtomicLong();
+    private final AtomicLong compacted = new AtomicLong();
 
     /** Announces that the past before a revision may be compacted from now on. */
-public void compacting(long revision) { compacted.accumulateAndGet(revision, Math::max); }
+    public void compacting(long revision) {
+        compacted.accumulateAndGet(revision, Math::max);
+    }
 
-/** Whether a node may respond with 410 to a read at this revision, or to a watch that resumes after it. 0 is no revision. */
-public boolean mayBeCompacted(long revision) { return revision > 0 && revision < compacted.get(); }
+    /** Whether a node may respond with 410 to a read at this revision, or to a watch that resumes after it. 0 is no revision. */
+    public boolean mayBeCompacted(long revision) {
+        return revision > 0 && revision < compacted.get();
+    }
 
-public void add(Operation operation) {
+    public void add(Operation operation) {
         operations.add(operation);
         size.increment();
         if (operation.isAppliedWrite()) {

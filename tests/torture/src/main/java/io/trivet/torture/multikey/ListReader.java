@@ -29,7 +29,11 @@ final class ListReader {
                 .listAsync(prefix, limit, options.within(session.timeout()))
                 .join();
         long revision = 0;
-        for (int pages = 1; !session.isCompacted(reply, Math.max(revision, options.revision())) && reply instanceof Reply.Answered answer && session.isExpected(answer); pages++) {
+        for (int pages = 1;
+                !session.isCompacted(reply, Math.max(revision, options.revision()))
+                        && reply instanceof Reply.Answered answer
+                        && session.isExpected(answer);
+                pages++) {
             if (revision != 0 && revision != answer.storeRevision()) {
                 session.complain("a page of another revision than the one before", answer.toString());
             }

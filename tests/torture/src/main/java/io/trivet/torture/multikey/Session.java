@@ -103,9 +103,11 @@ public final class Session {
     }
 
     /** Whether a response rightly says that this revision is compacted. */
-boolean isCompacted(Reply reply, long revision) { return reply.status() == 410 && complaints.mayBeCompacted(revision); }
+    boolean isCompacted(Reply reply, long revision) {
+        return reply.status() == 410 && complaints.mayBeCompacted(revision);
+    }
 
-public void complain(String kind, String answer) {
+    public void complain(String kind, String answer) {
         complaints.complain(kind, answer);
     }
 

@@ -1,11 +1,11 @@
 package io.trivet.torture.prelude;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import io.trivet.torture.fault.disk.DurableData;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
+import io.trivet.torture.fault.disk.DurableData;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Saves a backup, kills all nodes, and restores it on each, as docs/backup.md says. */
@@ -27,14 +27,16 @@ public final class Restore implements Prelude {
             cluster.startAll();
             cluster.awaitReady(Operator.TIMEOUT);
         });
-        cluster.observers().forEach(node -> cluster.operator().setRole(node, true)); }
+        cluster.observers().forEach(node -> cluster.operator().setRole(node, true));
+    }
 
-private static void restore(NodeProcess node, String backup) {
-Operator.trivet(List.of("restore", backup, "--config", node.config().toString(), "--move-aside")).checked();
-try {
-DurableData.keepAll(node.dataDir()); // nothing has recorded the command's syncs
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+    private static void restore(NodeProcess node, String backup) {
+        Operator.trivet(List.of("restore", backup, "--config", node.config().toString(), "--move-aside"))
+                .checked();
+        try {
+            DurableData.keepAll(node.dataDir()); // nothing has recorded the command's syncs
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

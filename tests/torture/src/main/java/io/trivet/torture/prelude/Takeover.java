@@ -23,8 +23,10 @@ public final class Takeover implements Prelude {
         clients.during(() -> {
             lost.forEach(NodeProcess::kill9);
             for (NodeProcess node : left) {
-                Operator.await(node, "has no leader", () -> node.client().cluster().stream()
-                        .anyMatch(view -> view.leader() == null));
+                Operator.await(
+                        node,
+                        "has no leader",
+                        () -> node.client().cluster().stream().anyMatch(view -> view.leader() == null));
             }
             Operator.trivet(left.get(left.size() - 1), "takeover", "--yes", "--lost", ids)
                     .checked();

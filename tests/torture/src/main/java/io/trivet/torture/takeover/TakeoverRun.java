@@ -1,14 +1,14 @@
 package io.trivet.torture.takeover;
 
-import io.trivet.torture.fault.Alarms;
-import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.cluster.Poll;
+import io.trivet.torture.fault.Alarms;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.HistoryFile;
 import io.trivet.torture.workload.RecordingClient;
@@ -134,9 +134,10 @@ public final class TakeoverRun {
             load.stop();
             checkMembers();
             violations.addAll(Comeback.check(sites));
-            load.readAll(Sites.PATIENCE); }
-violations.addAll(Operator.check(sites.left(), Sites.PATIENCE));
-violations.addAll(new Alarms().unexcused(sites.cluster().nodes()));
+            load.readAll(Sites.PATIENCE);
+        }
+        violations.addAll(Operator.check(sites.left(), Sites.PATIENCE));
+        violations.addAll(new Alarms().unexcused(sites.cluster().nodes()));
         Files.createDirectories(options.report());
         HistoryFile.write(options.report().resolve("before.jsonl"), before.operations());
         HistoryFile.write(options.report().resolve("after.jsonl"), after.operations());

@@ -1,7 +1,7 @@
 package io.trivet.torture.watch;
 
-import java.util.Set;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What one client was told from the first revision to the last.
@@ -12,6 +12,8 @@ import java.util.List;
  */
 public record Told(List<String> prefixes, List<Event> events, Set<Long> jumps) {
 
-/** Of a single cluster. */
-public Told(List<String> prefixes, List<Event> events) { this(prefixes, events, Set.of()); }
+    /** Of a single cluster. */
+    public Told(List<String> prefixes, List<Event> events) {
+        this(prefixes, events, Set.of());
+    }
 }

@@ -78,7 +78,7 @@ public final class WatchCheck {
     }
 
     private void check(Told watcher) {
-List<String> prefixes = watcher.prefixes();
+        List<String> prefixes = watcher.prefixes();
         Set<Long> due = new HashSet<>();
         written.forEach((revision, values) -> {
             if (!watched(values, prefixes).isEmpty()) {

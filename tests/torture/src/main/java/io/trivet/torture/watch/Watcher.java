@@ -37,11 +37,11 @@ public final class Watcher implements Runnable {
     private final BooleanSupplier ended;
     private final List<Event> events = new ArrayList<>();
     private final Set<Long> jumps = new HashSet<>();
-private int node;
+    private int node;
     private int streams;
     private String from = "1";
-private String lastId = "";
-private volatile long position;
+    private String lastId = "";
+    private volatile long position;
 
     /**
      * Creates a client.
@@ -78,9 +78,11 @@ private volatile long position;
     }
 
     /** The revision up to which it has received everything. Any thread may ask. */
-public long position() { return position; }
+    public long position() {
+        return position;
+    }
 
-/** How many streams it took. */
+    /** How many streams it took. */
     int streams() {
         return streams;
     }
@@ -108,12 +110,12 @@ public long position() { return position; }
         try (EventStream stream = new EventStream(uri, token, lastId)) {
             streams++;
             if (stream.refusal().startsWith("410 ") && complaints.mayBeCompacted(position)) {
-// Only a successor's revisions lie past a watcher. It compacts no further until all have moved.
-jumps.add(position);
-from = "oldest";
-lastId = "";
-return false;
-} else if (!stream.refusal().isEmpty()) {
+                // Only a successor's revisions lie past a watcher. It compacts no further until all have moved.
+                jumps.add(position);
+                from = "oldest";
+                lastId = "";
+                return false;
+            } else if (!stream.refusal().isEmpty()) {
                 complaints.complain("a watch was refused", uri + " behind " + lastId + ": " + stream.refusal());
                 return false;
             }
@@ -157,7 +159,7 @@ return false;
                     expired.clear();
                 }
                 lastId = message.id();
-position = Long.parseLong(lastId);
+                position = Long.parseLong(lastId);
             }
         }
     }

@@ -200,7 +200,7 @@ public final class RecordingClient {
         long now = System.nanoTime();
         if (!(reply instanceof Reply.Answered answer) || (answer.status() != 200 && answer.status() != 404)) {
             boolean isCompacted = reply.status() == 410 && history.mayBeCompacted(read.atRevision());
-if (reply instanceof Reply.Answered answer && !READ_ANSWERS.contains(answer.status()) && !isCompacted) {
+            if (reply instanceof Reply.Answered answer && !READ_ANSWERS.contains(answer.status()) && !isCompacted) {
                 complain(read, answer, "an answer outside the contract");
             }
             history.add(read.edit().ended(Outcome.FAIL, now).build());

@@ -52,6 +52,9 @@ class AlarmsTest {
 
     private void log(NodeProcess node, String line) throws IOException {
         Files.writeString(
-                directory.resolve(node.id() + ".log"), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                directory.resolve(node.id() + ".log"),
+                line + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
     }
 }

@@ -2,8 +2,6 @@ package io.trivet.torture.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.Operation.Outcome;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,15 +49,18 @@ class WatchCheckTest {
     }
 
     @Test
-void when_aWatcherMovesToASuccessor_then_onlyRevisionsThatNobodyWroteMayBeMissing() {
-List<Event> events = Stream.of("2 a=1", "3 bank/1=5 other=7", "4 a=2", "1000 ends/1").map(WatchCheckTest::event).toList();
-assertEquals(
-List.of("who watched everything was not told of revision 5: {a=Optional.empty}"),
-WatchCheck.check(List.of(new Told(List.of(), events, Set.of(4L))), OPERATIONS, OTHERS, List.of("ends/")));
-}
+    void when_aWatcherMovesToASuccessor_then_onlyRevisionsThatNobodyWroteMayBeMissing() {
+        List<Event> events = Stream.of("2 a=1", "3 bank/1=5 other=7", "4 a=2", "1000 ends/1")
+                .map(WatchCheckTest::event)
+                .toList();
+        assertEquals(
+                List.of("who watched everything was not told of revision 5: {a=Optional.empty}"),
+                WatchCheck.check(
+                        List.of(new Told(List.of(), events, Set.of(4L))), OPERATIONS, OTHERS, List.of("ends/")));
+    }
 
-@ParameterizedTest
-@CsvSource(
+    @ParameterizedTest
+    @CsvSource(
             delimiter = '|',
             nullValues = "-",
             value = {

@@ -1,7 +1,5 @@
 package io.trivet.torture.fault.choice;
 
-import io.trivet.torture.fault.operator.Quiet;
-import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
@@ -19,6 +17,8 @@ import io.trivet.torture.fault.network.OneWay;
 import io.trivet.torture.fault.network.PacketLoss;
 import io.trivet.torture.fault.network.Partition;
 import io.trivet.torture.fault.network.SlowLink;
+import io.trivet.torture.fault.operator.MemberChange;
+import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.fault.process.ClockShift;
 import io.trivet.torture.fault.process.Crash;
 import io.trivet.torture.fault.process.Handover;
@@ -54,8 +54,8 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             new Starvation(),
             new RollingRestart(),
             new Transfer(),
-new MemberChange(),
-new Quiet(),
+            new MemberChange(),
+            new Quiet(),
             new SnapshotInstall(),
             new DiskFull(),
             new DiskHang(),
@@ -99,20 +99,20 @@ new Quiet(),
     }
 
     /** The same without the faults whose repair is confirmed by a check, which a held level may not have. */
-public FaultChoice atAHeldLevel() {
-List<Fault> kept = new ArrayList<>();
-Map<String, String> dropped = new LinkedHashMap<>(notRun);
-for (Fault fault : possible) {
-if (fault.takesData() && !(fault instanceof MemberChange)) {
-dropped.put(fault.name(), "the level is held");
-} else {
-kept.add(fault);
-}
-}
-return new FaultChoice(kept, dropped);
-}
+    public FaultChoice atAHeldLevel() {
+        List<Fault> kept = new ArrayList<>();
+        Map<String, String> dropped = new LinkedHashMap<>(notRun);
+        for (Fault fault : possible) {
+            if (fault.takesData() && !(fault instanceof MemberChange)) {
+                dropped.put(fault.name(), "the level is held");
+            } else {
+                kept.add(fault);
+            }
+        }
+        return new FaultChoice(kept, dropped);
+    }
 
-/** Changes a cluster so that it can be broken in all of these ways. */
+    /** Changes a cluster so that it can be broken in all of these ways. */
     public ClusterSpec prepare(ClusterSpec spec) {
         ClusterSpec prepared = spec;
         for (Fault fault : possible) {

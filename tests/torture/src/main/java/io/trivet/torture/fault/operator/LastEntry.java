@@ -45,15 +45,17 @@ enum LastEntry {
         Operator operator = injection.cluster().operator();
         String name = "quiet-" + Long.toHexString(injection.random().nextLong());
         String value = name + "~".repeat(injection.random().nextInt(SHORTEST_LONG, LONGEST));
-        long revision = call(operator, node -> node.put(KEY, value, WriteOptions.PLAIN))
-                .storeRevision();
+        long revision =
+                call(operator, node -> node.put(KEY, value, WriteOptions.PLAIN)).storeRevision();
         switch (this) {
             case COMPACTION -> injection.clients().compact(revision);
             case PUT -> call(operator, node -> node.put(KEY, name, WriteOptions.PLAIN));
             case LONG_PUT -> call(operator, node -> node.put(KEY, value + name, WriteOptions.PLAIN));
             case DELETE -> call(operator, node -> node.delete(KEY, WriteOptions.PLAIN));
             case RANGE_DELETE ->
-                call(operator, node -> node.deleteRangeAsync(PREFIX, 1, name, TIMEOUT).join());
+                call(
+                        operator,
+                        node -> node.deleteRangeAsync(PREFIX, 1, name, TIMEOUT).join());
             case MISMATCH ->
                 operator.call(
                         toString(),

@@ -81,7 +81,8 @@ public final class Quiet implements Fault {
         int killed = injection.random().nextInt(Math.max(2, nodes.size()));
 
         entry.write(injection);
-        long index = cluster.operator()
+        long index = cluster
+                .operator()
                 .call("the leader tells its log index", leader -> leader.call("GET", "/v1/cluster"))
                 .json()
                 .findValues("committed_index")
