@@ -218,6 +218,19 @@ final class TortureRun {
                 options.seed()));
     }
 
+    /** On a busy machine, the clients may need longer than the faults to use each feature. */
+    private void checkUsage(LocalCluster cluster, Load load, Usage before) {
+        long start = System.nanoTime();
+        Usage usage = Usage.of(cluster, load, history.operations()).since(before);
+        while (!usage.unused().isEmpty() && System.nanoTime() - start < LIVENESS.toNanos()) {
+            Poll.pause(TRY);
+            usage = Usage.of(cluster, load, history.operations()).since(before);
+        }
+        usage = usage.with("nodes that require TLS and a token", Usage.secured(cluster));
+        notes.add(usage.toString());
+        checks.put("every feature was used", usage.unused());
+    }
+
     /** Returns when the clients stopped. */
     private long strikeAndCheck(LocalCluster cluster, Load load, FaultRunner faults, LeaderWatch leaders)
             throws IOException, InterruptedException {
@@ -235,11 +248,7 @@ final class TortureRun {
         checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", liveness(cluster));
         if (options.everything()) {
             lastFaults(faults);
-            Usage usage = Usage.of(cluster, load, history.operations())
-                    .since(before)
-                    .with("nodes that require TLS and a token", Usage.secured(cluster));
-            notes.add(usage.toString());
-            checks.put("every feature was used", usage.unused());
+            checkUsage(cluster, load, before);
         }
         faults.healAll(LIVENESS);
         if (options.holdLevel()) {
