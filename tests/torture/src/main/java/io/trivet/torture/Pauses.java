@@ -19,6 +19,7 @@ import java.util.Map;
 final class Pauses implements Clients, Prelude.Cutover {
 
     private static final String LEASED = FaultRunner.KEYS + "leased";
+    private static final String MARK = FaultRunner.KEYS + "mark";
     private static final String VALUE = "~".repeat(5_000);
 
     private final LocalCluster cluster;
@@ -53,6 +54,19 @@ final class Pauses implements Clients, Prelude.Cutover {
     @Override
     public void compact(long revision) {
         load.compactor().compactUpTo(revision);
+    }
+
+    @Override
+    public void afterCompaction(Runnable step) {
+        try {
+            pause();
+            compact(cluster.operator()
+                    .call("a put", node -> node.put(MARK, VALUE, WriteOptions.PLAIN))
+                    .storeRevision());
+            step.run();
+        } finally {
+            resume();
+        }
     }
 
     /** The clients' leases expire in the pause, so the successor gets another one, with a long value. */

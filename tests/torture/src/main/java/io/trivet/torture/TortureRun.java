@@ -1,10 +1,6 @@
 package io.trivet.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.torture.LeaderWatch.LeaderSpan;
-import io.trivet.torture.client.ReadOptions;
-import io.trivet.torture.client.Reply;
-import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -23,7 +19,6 @@ import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.HistoryChecker;
 import io.trivet.torture.history.HistoryFile;
-import io.trivet.torture.history.Operation;
 import io.trivet.torture.lock.LockCheck;
 import io.trivet.torture.lock.LockClient;
 import io.trivet.torture.multikey.Call;
@@ -35,22 +30,17 @@ import io.trivet.torture.watch.Event;
 import io.trivet.torture.watch.RevisionTimes;
 import io.trivet.torture.watch.WatchCheck;
 import io.trivet.torture.watch.Watcher;
-import io.trivet.torture.workload.RecordingClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** One run: starts a cluster, puts load on it and breaks it, reads everything back, and checks all answers. */
 final class TortureRun {
@@ -59,10 +49,9 @@ final class TortureRun {
 
     private static final Duration START = Operator.TIMEOUT;
     private static final Duration PROGRESS = Duration.ofSeconds(5);
-    private static final Duration TRY = Duration.ofMillis(500);
+    private static final Duration RECOUNT = Duration.ofMillis(500);
 
-    /** How soon after the last fault every node must serve again. */
-    private static final Duration LIVENESS = Duration.ofSeconds(60);
+    private static final Duration LIVENESS = Aftermath.LIVENESS;
 
     /** How long the clients continue after the last fault. */
     private static final Duration AFTERMATH = Duration.ofSeconds(2);
@@ -78,8 +67,6 @@ final class TortureRun {
 
     /** The last quiet moment lasts this part of the run. */
     private static final int QUIET_PART = 4;
-
-    private static final Duration LAST_READ = Duration.ofSeconds(60);
 
     /** Begin the keys that change also without a recorded call. */
     private static final List<String> UNRECORDED =
@@ -223,7 +210,7 @@ final class TortureRun {
         long start = System.nanoTime();
         Usage usage = Usage.of(cluster, load, history.operations()).since(before);
         while (!usage.unused().isEmpty() && System.nanoTime() - start < LIVENESS.toNanos()) {
-            Poll.pause(TRY);
+            Poll.pause(RECOUNT);
             usage = Usage.of(cluster, load, history.operations()).since(before);
         }
         usage = usage.with("nodes that require TLS and a token", Usage.secured(cluster));
@@ -245,7 +232,11 @@ final class TortureRun {
         faults.await();
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
-        checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", liveness(cluster));
+        Aftermath aftermath = new Aftermath(cluster, history, options.clients());
+        long mended = System.nanoTime();
+        checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", aftermath.liveness());
+        notes.add(String.format(
+                Locale.ROOT, "every node served again %.2f s after the last fault", (System.nanoTime() - mended) / 1e9));
         if (options.everything()) {
             lastFaults(faults);
             checkUsage(cluster, load, before);
@@ -262,8 +253,8 @@ final class TortureRun {
         Poll.pause(AFTERMATH);
         load.stop();
         long end = System.nanoTime();
-        checks.put("Kv-Modified is the time of the write", wrongTimes(cluster));
-        checks.put("every node shows every key", readAll(cluster));
+        checks.put("Kv-Modified is the time of the write", aftermath.wrongTimes());
+        checks.put("every node shows every key", aftermath.readAll());
         List<Watcher> watchers = load.watchers();
         checks.put("no node fails more than its faults excuse", faults.violations());
         List<String> unsound = Operator.check(cluster.nodes(), LIVENESS);
@@ -297,83 +288,6 @@ final class TortureRun {
                 history.size(),
                 leaders.now(),
                 faults.events().size());
-    }
-
-    /** The nodes that do not answer a write and a read in time. */
-    private List<String> liveness(LocalCluster cluster) {
-        long start = System.nanoTime();
-        List<String> late = new ArrayList<>();
-        for (NodeProcess node : cluster.nodes()) {
-            RecordingClient client = new RecordingClient(options.clients(), node, history);
-            Duration left = LIVENESS.minusNanos(System.nanoTime() - start);
-            try {
-                Poll.until(node + " serves", left, () -> serves(client));
-            } catch (IllegalStateException e) {
-                late.add(node + " did not serve within " + LIVENESS.toSeconds() + " s of the last fault");
-            }
-        }
-        Duration took = Duration.ofNanos(System.nanoTime() - start);
-        notes.add(String.format(
-                Locale.ROOT, "every node served again %.2f s after the last fault", took.toMillis() / 1e3));
-        return late;
-    }
-
-    private static boolean serves(RecordingClient client) {
-        String key = "liveness/" + client.node();
-        return client.put(key, "at " + System.nanoTime(), WriteOptions.PLAIN.within(TRY))
-                        .ok()
-                && client.get(key, ReadOptions.LINEARIZABLE.within(TRY)).ok();
-    }
-
-    /** The records of the probes, written until now, whose {@code Kv-Modified} is another time, though all clocks are right again. */
-    private static List<String> wrongTimes(LocalCluster cluster) {
-        Reply reply = cluster.nodes()
-                .get(0)
-                .client()
-                .listAsync(Probes.PREFIX, cluster.nodes().size(), ReadOptions.LINEARIZABLE)
-                .join();
-        if (!(reply instanceof Reply.Answered list) || !list.ok()) {
-            return List.of("the records could not be listed: " + reply);
-        }
-        Instant now = Instant.now();
-        List<String> wrong = new ArrayList<>();
-        for (JsonNode item : list.json().path("items")) {
-            Instant modified = Instant.parse(item.path("modified").asText());
-            if (Duration.between(modified, now).abs().compareTo(LIVENESS) > 0) {
-                wrong.add(item.path("key").asText() + " was written before " + now + ", and has " + modified);
-            }
-        }
-        return wrong;
-    }
-
-    /**
-     * Reads every key from every node, so that the history shows what each of them has in the end.
-     *
-     * @return the nodes that do not answer in time
-     */
-    private List<String> readAll(LocalCluster cluster) {
-        Set<String> keys =
-                history.operations().stream().map(Operation::key).collect(Collectors.toCollection(TreeSet::new));
-        return cluster.nodes().parallelStream()
-                .flatMap(node ->
-                        readAll(node, options.clients() + 1 + cluster.nodes().indexOf(node), keys).stream())
-                .toList();
-    }
-
-    private Optional<String> readAll(NodeProcess node, int process, Set<String> keys) {
-        RecordingClient client = new RecordingClient(process, node, history);
-        try {
-            for (String key : keys) {
-                Poll.until(node + " shows " + key, LAST_READ, () -> {
-                    node.requireAlive();
-                    int status = client.get(key, ReadOptions.LINEARIZABLE).status();
-                    return status == 200 || status == 404;
-                });
-            }
-            return Optional.empty();
-        } catch (IllegalStateException e) {
-            return Optional.of(e.getMessage() + "; its log ends:\n" + node.logTail());
-        }
     }
 
     private void check(Load load, List<Watcher> watchers, List<LeaderSpan> leaders, List<FaultEvent> faults, long end)

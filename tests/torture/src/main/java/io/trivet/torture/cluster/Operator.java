@@ -1,5 +1,6 @@
 package io.trivet.torture.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import java.time.Duration;
@@ -24,6 +25,9 @@ public final class Operator {
 
     private static final int TERMINATED = 143;
     private static final int REMOVED = 7;
+
+    /** From which on replicas can be compared. */
+    private static final int CHECK_LEVEL = 8;
 
     /** Without the nodes' own options: a sabotage of the nodes must not affect the tool that looks for it. */
     private static final Map<String, String> TOOLS = Map.of("TRIVET_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
@@ -128,6 +132,31 @@ public final class Operator {
             Object last = replies.isEmpty() ? "no leader" : replies.get(replies.size() - 1);
             throw new IllegalStateException(
                     e.getMessage() + "; last: " + (last instanceof Reply.Answered answer ? answer.text() : last), e);
+        }
+    }
+
+    /** Waits until these nodes have applied all that is committed now. */
+    public void awaitApplied(List<NodeProcess> nodes) {
+        long index = call("the leader tells its log index", leader -> leader.call("GET", "/v1/cluster"))
+                .json()
+                .findValues("committed_index")
+                .stream()
+                .mapToLong(JsonNode::asLong)
+                .max()
+                .orElse(0);
+        for (NodeProcess node : nodes) {
+            await(node, "has applied index " + index, () -> appliedIndex(node) >= index);
+        }
+    }
+
+    private static long appliedIndex(NodeProcess node) {
+        return node.client().member(node.id()).path("applied_index").asLong();
+    }
+
+    /** Waits until these nodes pass a check, if the cluster's level has checks. */
+    public void compare(List<NodeProcess> nodes) {
+        if (cluster.level() >= CHECK_LEVEL) {
+            nodes.forEach(node -> await(node, "passes a check", new SoundnessProbe(node)::isSound));
         }
     }
 

@@ -20,8 +20,11 @@ public interface Prelude {
     /** Runs after the faults, still under load. */
     default void finish(LocalCluster cluster) {}
 
-    /** Moves the clients to a cluster that succeeds theirs. */
+    /** What a prelude can ask of the load. */
     interface Cutover {
+
+        /** Pauses the writes, and runs a step while a compaction is the last entry of the log. */
+        void afterCompaction(Runnable step);
 
         /** Pauses the writes, so that none is lost, while {@code succession} makes a cluster with higher revisions and no past. */
         void during(Runnable succession);

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Forms the cluster with an earlier release, and upgrades one node at a time, as docs/upgrade.md says. Used for one run, by one
- * thread.
+ * Forms the cluster with an earlier release, and upgrades one node at a time, as docs/upgrade.md says: the first in a
+ * quiet moment, and the others under load. No node restarts with the earlier release, whose bugs a run could only find again. Used
+ * for one run, by one thread.
  */
 public final class Upgrade implements Prelude {
 
@@ -45,10 +46,18 @@ public final class Upgrade implements Prelude {
         NodeProcess leader = cluster.awaitLeader(Operator.TIMEOUT);
         List<NodeProcess> order = new ArrayList<>(cluster.others(leader));
         order.add(leader);
-        for (NodeProcess node : order) {
-            node.install(ProjectRoot.find());
-            restart(node, holders(cluster).contains(node) ? HOLD : List.of());
-        }
+        NodeProcess first = order.remove(0);
+        clients.afterCompaction(() -> {
+            cluster.operator().awaitApplied(List.of(first));
+            upgrade(cluster, first);
+            cluster.operator().compare(List.of(first));
+        });
+        order.forEach(node -> upgrade(cluster, node));
+    }
+
+    private void upgrade(LocalCluster cluster, NodeProcess node) {
+        node.install(ProjectRoot.find());
+        restart(node, holders(cluster).contains(node) ? HOLD : List.of());
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.trivet.torture.fault.operator;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
-import io.trivet.torture.cluster.SoundnessProbe;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
@@ -25,9 +24,6 @@ public final class Quiet implements Fault {
 
     /** The form that begins with etcd's compaction. */
     public static final Variant AFTER_COMPACTION = variant(LastEntry.COMPACTION);
-
-    /** From which on replicas can be compared. */
-    private static final int CHECK_LEVEL = 8;
 
     private static Variant variant(LastEntry first) {
         return Variant.of(Target.ALL, "after " + first, 0, 10_000);
@@ -81,18 +77,7 @@ public final class Quiet implements Fault {
         int killed = injection.random().nextInt(Math.max(2, nodes.size()));
 
         entry.write(injection);
-        long index = cluster
-                .operator()
-                .call("the leader tells its log index", leader -> leader.call("GET", "/v1/cluster"))
-                .json()
-                .findValues("committed_index")
-                .stream()
-                .mapToLong(member -> member.asLong())
-                .max()
-                .orElse(0);
-        for (NodeProcess node : nodes) {
-            Operator.await(node, "has applied the entry", () -> appliedIndex(node) >= index);
-        }
+        cluster.operator().awaitApplied(nodes);
         List<String> signals = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
             NodeProcess node = nodes.get(i);
@@ -106,12 +91,6 @@ public final class Quiet implements Fault {
         injection.note(entry + ", then " + String.join(" and ", signals));
         nodes.forEach(NodeProcess::start);
         nodes.forEach(Operator::awaitReady);
-        if (cluster.level() >= CHECK_LEVEL) {
-            nodes.forEach(node -> Operator.await(node, "passes a check", new SoundnessProbe(node)::isSound));
-        }
-    }
-
-    private static long appliedIndex(NodeProcess node) {
-        return node.client().member(node.id()).path("applied_index").asLong();
+        cluster.operator().compare(nodes);
     }
 }
