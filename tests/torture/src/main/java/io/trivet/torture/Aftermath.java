@@ -92,8 +92,8 @@ final class Aftermath {
         Set<String> keys =
                 history.operations().stream().map(Operation::key).collect(Collectors.toCollection(TreeSet::new));
         return cluster.nodes().parallelStream()
-                .flatMap(node ->
-                        readAll(node, firstProcess + 1 + cluster.nodes().indexOf(node), keys).stream())
+                .flatMap(
+                        node -> readAll(node, firstProcess + 1 + cluster.nodes().indexOf(node), keys).stream())
                 .toList();
     }
 

@@ -236,7 +236,9 @@ final class TortureRun {
         long mended = System.nanoTime();
         checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", aftermath.liveness());
         notes.add(String.format(
-                Locale.ROOT, "every node served again %.2f s after the last fault", (System.nanoTime() - mended) / 1e9));
+                Locale.ROOT,
+                "every node served again %.2f s after the last fault",
+                (System.nanoTime() - mended) / 1e9));
         if (options.everything()) {
             lastFaults(faults);
             checkUsage(cluster, load, before);
