@@ -14,6 +14,7 @@ import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -63,7 +64,8 @@ class AuditTest {
                         database,
                         latest,
                         new PublishedState(Meta.open(database), Membership.NONE, Level.OLDEST, ClusterTime.ZERO),
-                        new Leases(database))
+                        new Leases(database),
+                        new RangeCounts())
                 .apply(entries, entry -> true);
     }
 
