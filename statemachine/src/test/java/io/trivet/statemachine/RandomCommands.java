@@ -141,7 +141,7 @@ final class RandomCommands {
         byte[] ticket = {(byte) random.nextInt(5)};
         int kind = random.nextInt(10);
         if (kind < 6) {
-            long ttl = 1 + random.nextInt(9_000);
+            long ttl = 1L + random.nextInt(9_000);
             boolean leased = random.nextInt(4) == 0;
             LockRequest request = new LockRequest(
                     ticket,
@@ -191,7 +191,7 @@ final class RandomCommands {
     private Comparison comparison() {
         byte[] key = randomKey();
         int kind = random.nextInt(8);
-        Comparison.Relation relation = Comparison.Relation.values()[random.nextInt(6)];
+        Comparison.Relation relation = any(random, Comparison.Relation.values());
         KeyRange range = random.nextInt(4) == 0
                 ? new KeyRange(key, random.nextInt(4) == 0 ? null : randomKey())
                 : KeyRange.ofKey(key);
@@ -200,7 +200,7 @@ final class RandomCommands {
         } else if (kind == 1) {
             return new Comparison.Exists(key, random.nextBoolean());
         }
-        Comparison.Field field = Comparison.Field.values()[random.nextInt(4)];
+        Comparison.Field field = any(random, Comparison.Field.values());
         return new Comparison.NumberIs(
                 range, field, relation, random.nextInt(4) == 0 ? 0 : random.nextLong(revisions + 1));
     }
@@ -256,8 +256,8 @@ final class RandomCommands {
     static RangeFilter filter(Random random, long revisions) {
         return new RangeFilter(
                 random.nextInt(5),
-                RangeFilter.Order.values()[random.nextInt(3)],
-                RangeFilter.Target.values()[random.nextInt(5)],
+                any(random, RangeFilter.Order.values()),
+                any(random, RangeFilter.Target.values()),
                 random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
                 random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
                 random.nextInt(4) == 0 ? random.nextLong(revisions + 1) : 0,
@@ -290,5 +290,9 @@ final class RandomCommands {
             recent.add(Math.max(0, revisions - random.nextInt(20)));
         }
         return recent;
+    }
+
+    private static <T> T any(Random random, T[] values) {
+        return values[random.nextInt(values.length)];
     }
 }

@@ -35,7 +35,7 @@ final class RandomMigration {
     private MigrationStep step(Store store, Migration migration) {
         int kind = random.nextInt(12);
         if (migration == null || kind == 0) {
-            return new MigrationStep.Begin(store.revision() + random.nextInt(2) * random.nextInt(20));
+            return new MigrationStep.Begin(store.revision() + (random.nextBoolean() ? 0 : random.nextInt(20)));
         } else if (migration.source() == Migration.ABORTED) {
             return new MigrationStep.Abort();
         } else if (kind < 3) {
@@ -90,6 +90,6 @@ final class RandomMigration {
     }
 
     private long lease() {
-        return random.nextInt(2) * random.nextInt(4);
+        return random.nextBoolean() ? 0 : random.nextInt(4);
     }
 }

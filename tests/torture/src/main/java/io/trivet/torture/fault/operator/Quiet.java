@@ -51,7 +51,10 @@ public final class Quiet implements Fault {
         }
         List<LastEntry> entries = new ArrayList<>(List.of(LastEntry.values()));
         Collections.shuffle(entries, injection.random());
-        LastEntry first = LastEntry.values()[variants().indexOf(injection.variant())];
+        LastEntry first = entries.stream()
+                .filter(entry -> variant(entry).equals(injection.variant()))
+                .findAny()
+                .orElseThrow();
         Collections.swap(entries, 0, entries.indexOf(first));
         try {
             injection.clients().pause();
