@@ -304,14 +304,15 @@ class HttpWireTest {
             String get = "GET /v1/kv/large" + END + "\r\n";
             List<RawHttp> idle = new ArrayList<>();
             try {
-                Eventually.holds(() -> { // the last request may overtake those before, and leave room
-                    for (int i = 0; i < 6; i++) {
-                        RawHttp http = new RawHttp(large.port());
-                        idle.add(http);
-                        http.send(get);
-                    }
-                    return RawHttp.status(large.port(), get) == 503;
-                });
+                Eventually.holds(
+                        () -> { // the last request may overtake those before, and leave room
+                            for (int i = 0; i < 6; i++) {
+                                RawHttp http = new RawHttp(large.port());
+                                idle.add(http);
+                                http.send(get);
+                            }
+                            return RawHttp.status(large.port(), get) == 503;
+                        });
                 assertEquals(404, RawHttp.status(large.port(), "GET /v1/kv/small" + END + "\r\n"));
                 // What was done must not get a 503, after which clients do it again.
                 String transaction = "{\"then\":[{\"op\":\"add\",\"key\":\"n\"},{\"op\":\"get\",\"key\":\"half\"}]}";

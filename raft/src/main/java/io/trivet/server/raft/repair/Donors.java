@@ -63,16 +63,13 @@ final class Donors {
         return reports;
     }
 
-    /** How many of these members acknowledge entries now, and have all up to an index. */
-    long countAcknowledging(List<Address> members, long index) {
+    /** Asks these members for their status. */
+    List<MemberStatus> statuses(List<Address> members) {
         Deadline deadline = Deadline.after(REPORT_TIMEOUT, scheduler);
         List<CompletableFuture<MemberStatus>> asked = members.stream()
                 .map(member -> transport.status(member, deadline))
                 .toList();
-        return asked.stream()
-                .map(CompletableFuture::join)
-                .filter(status -> status.hasCaughtUpTo(index))
-                .count();
+        return asked.stream().map(CompletableFuture::join).toList();
     }
 
     /** As {@link RecordSource#read(long, int)}; empty when the member does not respond. */

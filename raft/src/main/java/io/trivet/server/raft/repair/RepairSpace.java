@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.RepairFolder;
 import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.storage.StoredSnapshot;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class RepairSpace {
 
     /**
      * Why the node must not rejoin with its complete new directory; empty when it may. A voter without its reserve makes the whole cluster
-     * refuse new data. That is better only than a cluster without a quorum.
+     * refuse new data. That does no harm where the others refuse it anyway, or have no quorum.
      *
      * @param base the snapshot in that directory; null without one
      */
@@ -41,7 +42,7 @@ final class RepairSpace {
         try (SegmentedLog log = SegmentedLog.forReading(repair.part().resolve("log"))) {
             String shortage = StorageSpace.repairShortage(
                     repair.part(), base == null ? 0 : base.manifest().partBytes(), log.bytesFrom(0), limits);
-            return shortage.isEmpty() || areQuorum(reports, 0) ? shortage : "";
+            return shortage.isEmpty() || ask(reports).acceptNewData() ? shortage : "";
         }
     }
 
@@ -56,11 +57,27 @@ final class RepairSpace {
         // While clients write, a follower never has the leader's latest commit index.
         long due = committedBefore == 0 ? committed : committedBefore;
         committedBefore = committed;
-        return areQuorum(reports, due) ? repair.makeSpace(keepsSnapshots) : null;
+        return ask(reports).areQuorum(due) ? repair.makeSpace(keepsSnapshots) : null;
     }
 
-    /** Whether a quorum of intact voters can acknowledge entries, and has all up to an index. The newest log has the newest voters. */
-    private boolean areQuorum(Map<Address, DonorReport> reports, long index) {
+    /** @param voters how many the cluster has */
+    private record IntactVoters(List<MemberStatus> statuses, int voters) {
+        /** Whether a quorum can acknowledge entries, and has all up to an index. */
+        boolean areQuorum(long index) {
+            return statuses.stream()
+                            .filter(status -> status.hasCaughtUpTo(index))
+                            .count()
+                    > voters / 2;
+        }
+
+        boolean acceptNewData() {
+            return areQuorum(0)
+                    && statuses.stream().allMatch(status -> status.shortage().isEmpty());
+        }
+    }
+
+    /** The newest log has the newest voters. */
+    private IntactVoters ask(Map<Address, DonorReport> reports) {
         List<Address> voters = reports.values().stream()
                 .filter(DonorReport::runs)
                 .max(Comparator.comparing(DonorReport::last))
@@ -71,6 +88,6 @@ final class RepairSpace {
                 .map(Map.Entry::getKey)
                 .filter(voters::contains)
                 .toList();
-        return donors.countAcknowledging(intact, index) > voters.size() / 2;
+        return new IntactVoters(donors.statuses(intact), voters.size());
     }
 }

@@ -48,8 +48,7 @@ class WholeAnswerTest {
         client.setReceiveBufferSize(BUFFER_BYTES);
         client.setSoTimeout(30_000);
         client.connect((InetSocketAddress) server.getListenerInfo().get(0).getAddress());
-        client.getOutputStream()
-                .write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        client.getOutputStream().write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
 
     @AfterEach

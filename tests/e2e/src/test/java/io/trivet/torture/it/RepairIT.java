@@ -154,8 +154,10 @@ class RepairIT {
         }
     }
 
-    @Test
-    void when_aRepairWouldUseUpTheReserve_then_itWaitsForSpace_andTheOthersWrite() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_aRepairWouldUseUpTheReserve_then_itWaitsForSpace_whileTheOthersWrite(boolean thirdIsFull)
+            throws IOException {
         try (LocalCluster cluster = Clusters.start(onSmallDisks("repair-reserve"))) {
             NodeProcess leader = cluster.nodes().get(0);
             NodeProcess damaged = cluster.nodes().get(1);
@@ -180,7 +182,13 @@ class RepairIT {
             assertFalse(hasLogged(leader, shortage), leader::logTail);
             put(leader, "k", "written meanwhile");
 
-            cluster.nodes().get(2).kill9(); // now the quorum needs it
+            if (thirdIsFull) {
+                NodeProcess third = cluster.nodes().get(2);
+                Files.write(third.dataDir().resolveSibling("ballast"), new byte[(3 * MIN_FREE_MIB) << 20]);
+                disk(third).leave(MIN_FREE_MIB / 2); // now the cluster refuses new data anyway
+            } else {
+                cluster.nodes().get(2).kill9(); // now the quorum needs it
+            }
             assertEquals("written meanwhile", get(damaged, "k"));
         }
     }
