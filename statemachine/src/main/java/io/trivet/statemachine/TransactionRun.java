@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
+import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
@@ -475,6 +476,7 @@ final class TransactionRun {
     }
 
     private void addToAnswer(byte[] key, KeyRecord record) {
+        ReadBudget.spend((long) ROW_BYTES + key.length); // a value was counted when it was loaded
         answer.add(key, record);
         if (answer.isTooLarge()) {
             throw new RejectedException(Reason.ANSWER_TOO_LARGE);

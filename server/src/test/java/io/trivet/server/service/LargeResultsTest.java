@@ -23,12 +23,14 @@ import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreOptions;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +117,20 @@ class LargeResultsTest {
 
         assertInstanceOf(
                 Outcome.Transacted.class, write(new Operation.Get(SMALL)).getNow(null));
+    }
+
+    @Test
+    void when_aTransactionReturnsManyKeysWithoutValues_then_itIsLarge() {
+        log.apply(IntStream.range(0, 300)
+                .mapToObj(i -> ("k" + i + "x".repeat(1_000)).getBytes(StandardCharsets.UTF_8))
+                .<Command>map(key -> new Command.Put(key, new byte[0], "", Condition.ALWAYS))
+                .toList());
+        Operation list = new Operation.ListRange(KeyRange.ALL, 1_000, false, false);
+        hasRoom = false;
+
+        assertRefused(write(list));
+        assertRefused(keys.read(new Command.Transaction(List.of(), List.of(list), List.of()), TIMEOUT, Runnable::run));
+        assertEquals(List.of(), log.proposed);
     }
 
     @Test
