@@ -194,6 +194,7 @@ final class ConfigFile {
     private static String text(SequenceNode list) {
         return list.getValue().stream()
                 .map(element -> element instanceof ScalarNode scalar ? scalar.getValue() : describe(element))
+                .map(element -> element.isBlank() ? ValueType.BLANK : element)
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 

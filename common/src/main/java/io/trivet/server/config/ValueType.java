@@ -32,6 +32,9 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     /** Stands for no file. */
     static final Path NONE = Path.of("");
 
+    /** Stands for a blank element in the text of a list, which would otherwise read as an empty list. */
+    static final String BLANK = "\"\"";
+
     private static final Pattern LIST = Pattern.compile("\\[(.*)]");
     private static final Pattern ORIGIN =
             Pattern.compile("([a-z][a-z0-9+.-]*://[!-~&&[^/?#@*,]]+)/?", Pattern.CASE_INSENSITIVE);
@@ -158,19 +161,23 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
 
     /** Web sites as browsers name them in {@code Origin} (RFC 6454), without a path. */
     static ValueType<List<String>> origins() {
-        return list("a list of origins such as [https://app.example.com]", ORIGIN);
+        return list(
+                "a list of origins such as [https://app.example.com]",
+                text -> parseList(text.replace(BLANK, ""), ORIGIN));
     }
 
     /** Names that certificates give to their owners. */
     static ValueType<List<String>> certificateNames() {
-        return list("a list of names without wildcards, such as [node1, node2.example.com]", CERTIFICATE_NAME);
+        return list(
+                "a list of names without wildcards, such as [node1, node2.example.com]",
+                text -> parseList(text, CERTIFICATE_NAME));
+    }
+
+    private static ValueType<List<String>> list(String expected, Parser<List<String>> parser) {
+        return new ValueType<>(expected, parser, text -> "", true);
     }
 
     /** @param form of an element; its first group is the value */
-    private static ValueType<List<String>> list(String expected, Pattern form) {
-        return new ValueType<>(expected, text -> parseList(text, form), text -> "", true);
-    }
-
     private static @Nullable List<String> parseList(String text, Pattern form) {
         Matcher list = LIST.matcher(text.strip());
         String content = list.matches() ? list.group(1) : text;

@@ -2,6 +2,8 @@ package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
@@ -138,6 +140,14 @@ class ConfigLoaderTest {
             assertEquals(members, config.members());
             assertEquals(local(8000 + n), config.http().listen());
         }
+    }
+
+    /** As from a template with an unset variable. An empty list of names would allow every name. */
+    @Test
+    void when_aListHasOneBlankElement_then_itIsNoListOfNames() throws Exception {
+        ConfigException refusal = assertThrows(ConfigException.class, () -> load("raft: {tls: {allowed_names: ['']}}"));
+        assertTrue(refusal.getMessage().contains("a list of names"), refusal::getMessage);
+        assertEquals(List.of(), load("http: {allowed_origins: ['']}").http().allowedOrigins());
     }
 
     private NodeConfig load(String yaml, String... overrides) throws Exception {
