@@ -351,7 +351,8 @@ public final class Store implements AutoCloseable {
             inUse.writeLock().unlock();
         }
         folder.discard();
-        boolean hasMissedMigration = wasMigrating || migration() != null || view(StoreView::migratedAt) >= revision;
+        boolean hasMissedMigration =
+                wasMigrating || migration() != null || view(StoreView::migratedAt) >= Math.max(1, revision);
         if (hasMissedMigration && compactedRevision() >= revision) {
             live.published().rewritten();
         }
