@@ -4,6 +4,7 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.raft.OfflineLog;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
@@ -124,6 +125,8 @@ public final class StoppedNode implements Source {
                 OfflineLog.replay(log, snapshots, store);
             }
             return use.apply(store);
+        } catch (DamagedLogException e) {
+            throw failed(e.getMessage() + "; --salvage saves what comes before that", e);
         } catch (IOException | StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
         }

@@ -122,7 +122,8 @@ final class Mirror implements AutoCloseable {
                             ? ""
                             : "; a migration into it was finished at revision " + status.getFinishedAt()));
         } else if (status.hasSource() && status.getSource() == Migration.ABORTED) {
-            throw CallException.refused("a migration is being aborted; migrate --abort ends that");
+            throw CallException.refused(
+                    "a migration is being aborted; if no other command is doing that, migrate --abort ends it");
         } else if (status.hasSource() && status.getSource() != etcd.clusterId()) {
             throw CallException.refused("the cluster is copying another etcd, with the id "
                     + Long.toHexString(status.getSource()) + "; migrate --abort ends that");
