@@ -64,6 +64,16 @@ class CiScriptsIT {
     }
 
     @Test
+    void when_aSliceHasPassedSinceItsFilesChanged_then_itRunsOnlyAfterTheNextChange() throws IOException {
+        write("ui/new.txt", "");
+        bash("git add . && git commit --quiet --amend --no-edit").checked();
+        bash("echo \"slice:page $(git rev-parse HEAD)\" >> .ci/last-release-run").checked();
+        assertEquals(List.of("handover", "packages"), slices());
+        write("ui/new.txt", "more");
+        assertEquals(List.of("handover", "packages", "page"), slices());
+    }
+
+    @Test
     void when_theCommitOfTheReleaseRunIsUnknown_then_allFilesCountAsChanged() throws IOException {
         write(".ci/last-release-run", "all " + "1".repeat(40) + "\n");
         assertEquals(List.of("backup", "handover", "page"), slices());
