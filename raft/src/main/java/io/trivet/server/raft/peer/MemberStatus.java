@@ -83,8 +83,8 @@ public record MemberStatus(
     }
 
     /**
-     * Whether it can store entries now. To respond is not enough: it may need a snapshot first, or its disk may hang. Whoever counts a
-     * quorum for writes must ask this.
+     * Whether it can store entries now. To respond is not enough: it may need a snapshot first, or its disk may hang. A count of a
+     * quorum for writes must use this.
      */
     public boolean canAcknowledge() {
         return role != Role.UNREACHABLE && loading.totalBytes() == 0 && (fault.isEmpty() || fault.startsWith(DAMAGED));
