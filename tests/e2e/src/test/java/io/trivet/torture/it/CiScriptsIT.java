@@ -74,6 +74,15 @@ class CiScriptsIT {
     }
 
     @Test
+    void when_tooManySlicesAreDue_then_theRestIsNamed() throws IOException {
+        write(".ci/paths", "^ui/  .*\n");
+        write("ui/new.txt", "");
+        Tool choice = bash(".ci/slices").checked();
+        assertEquals(List.of("handover", "packages", "page", "tls"), choice.output().lines().toList());
+        assertTrue(choice.messages().contains(".ci/run slice backup"), choice::messages);
+    }
+
+    @Test
     void when_theCommitOfTheReleaseRunIsUnknown_then_allFilesCountAsChanged() throws IOException {
         write(".ci/last-release-run", "all " + "1".repeat(40) + "\n");
         assertEquals(List.of("backup", "handover", "page"), slices());
