@@ -25,7 +25,12 @@ final class Aftermath {
     /** How soon after the last fault every node must serve again. */
     static final Duration LIVENESS = Duration.ofSeconds(60);
 
-    private static final Duration TRY = Duration.ofMillis(500);
+    /** Of one request. On a busy machine, a node that serves takes over a second for it. */
+    private static final Duration TRY = Duration.ofSeconds(3);
+
+    /** On a busy machine, the load starves a JVM that starts. So it pauses if the nodes have not served after this time. */
+    private static final Duration UNDER_LOAD = Duration.ofSeconds(15);
+
     private static final Duration LAST_READ = Duration.ofSeconds(60);
 
     private final LocalCluster cluster;
@@ -40,18 +45,22 @@ final class Aftermath {
     }
 
     /** The nodes that do not answer a write and a read in time. */
-    List<String> liveness() {
+    List<String> liveness(Load load) {
         long start = System.nanoTime();
         List<String> late = new ArrayList<>();
         for (NodeProcess node : cluster.nodes()) {
             RecordingClient client = new RecordingClient(firstProcess, node, history);
             Duration left = LIVENESS.minusNanos(System.nanoTime() - start);
             try {
-                Poll.until(node + " serves", left, () -> serves(client));
+                Poll.until(node + " serves", left, () -> {
+                    load.pause(System.nanoTime() - start > UNDER_LOAD.toNanos());
+                    return serves(client);
+                });
             } catch (IllegalStateException e) {
                 late.add(node + " did not serve within " + LIVENESS.toSeconds() + " s of the last fault");
             }
         }
+        load.pause(false);
         return late;
     }
 

@@ -234,7 +234,8 @@ final class TortureRun {
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
         Aftermath aftermath = new Aftermath(cluster, history, options.clients());
         long mended = System.nanoTime();
-        checks.put("every node serves within " + LIVENESS.toSeconds() + " s of the last fault", aftermath.liveness());
+        checks.put(
+                "every node serves within " + LIVENESS.toSeconds() + " s of the last fault", aftermath.liveness(load));
         notes.add(String.format(
                 Locale.ROOT,
                 "every node served again %.2f s after the last fault",

@@ -67,7 +67,8 @@ class CiScriptsIT {
     void when_aSliceHasPassedSinceItsFilesChanged_then_itRunsOnlyAfterTheNextChange() throws IOException {
         write("ui/new.txt", "");
         bash("git add . && git commit --quiet --amend --no-edit").checked();
-        bash("echo \"slice:page $(git rev-parse HEAD)\" >> .ci/last-release-run").checked();
+        bash("echo \"slice:page $(git rev-parse HEAD)\" >> .ci/last-release-run")
+                .checked();
         assertEquals(List.of("handover", "packages"), slices());
         write("ui/new.txt", "more");
         assertEquals(List.of("handover", "packages", "page"), slices());
@@ -78,7 +79,9 @@ class CiScriptsIT {
         write(".ci/paths", "^ui/  .*\n");
         write("ui/new.txt", "");
         Tool choice = bash(".ci/slices").checked();
-        assertEquals(List.of("handover", "packages", "page", "tls"), choice.output().lines().toList());
+        assertEquals(
+                List.of("handover", "packages", "page", "tls"),
+                choice.output().lines().toList());
         assertTrue(choice.messages().contains(".ci/run slice backup"), choice::messages);
     }
 

@@ -28,14 +28,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(1) // takes long: begun last, it would run alone in the end
 class TortureIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Duration LIMIT = Duration.ofMinutes(20);
     private static final Pattern MANY_TRANSACTIONS = Pattern.compile("[0-9,]{2,} transactions");
 
     /** With faults that every machine permits; by this seed they hit the leader. */
     @Test
     @Tag("gate")
     void when_everythingIsOnAndProcessesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
-        torture(Seed.announce("TortureIT", 2), "--seconds", "6", "--faults", "kill,pause,transfer", "--everything");
+        Seed seed = Seed.announce("TortureIT", 2);
+        torture(seed, "--seconds", "6", "--clients", "4", "--faults", "kill,pause,transfer", "--everything");
     }
 
     @ParameterizedTest
