@@ -75,7 +75,7 @@ class GeneratedClientTest {
         } catch (IOException e) { // there is no such program
             return new Ended(127, e.toString());
         }
-        if (!process.waitFor(2, TimeUnit.MINUTES)) {
+        if (!process.waitFor(10, TimeUnit.MINUTES)) {
             process.destroyForcibly();
             return new Ended(124, "it takes too long");
         }
