@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.trivet.server.cli.Main;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Eventually;

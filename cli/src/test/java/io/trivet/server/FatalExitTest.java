@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.trivet.server.cli.Main;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.testing.JavaProcess;
 import io.trivet.testing.RecordedLog;
 import java.io.BufferedReader;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.PlayedNodes.Answer;
 import io.trivet.server.cli.Main;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.testing.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,6 +2,8 @@ package io.trivet.server;
 
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
 import io.trivet.statemachine.disk.Disk;
@@ -18,7 +20,7 @@ public final class ConfiguredFiles {
     private ConfiguredFiles() {}
 
     /** For this process. */
-    static void check(NodeConfig config) throws StartupException {
+    static void check(NodeConfig config)  {
         Path token = config.auth().rootTokenFile();
         if (token != null) {
             try {
@@ -38,7 +40,7 @@ public final class ConfiguredFiles {
             read("http.tls", config.http().tls());
             read("raft.tls", config.raft().tls());
             return "";
-        } catch (StartupException | TlsException e) {
+        } catch (Refusal | TlsException e) {
             return String.valueOf(e.getMessage());
         }
     }
@@ -50,7 +52,7 @@ public final class ConfiguredFiles {
     }
 
     /** For this process, and for the user that runs the node: the administrator may read what the node cannot. */
-    public static void checkForNode(NodeConfig config) throws StartupException {
+    public static void checkForNode(NodeConfig config)  {
         check(config);
         Optional<NodeUser> user = NodeUser.other(config.dataDir());
         if (user.isPresent()) {
@@ -78,7 +80,7 @@ public final class ConfiguredFiles {
         return ": run chown " + user + " " + file + ", and let this user open its folders";
     }
 
-    private static StartupException unreadable(String message, @Nullable Throwable cause) {
-        return new StartupException(ExitCode.CONFIGURATION, message, cause);
+    private static Refusal unreadable(String message, @Nullable Throwable cause) {
+        return Reason.CONFIGURATION.because( message, cause);
     }
 }

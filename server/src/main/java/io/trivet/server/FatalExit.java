@@ -1,6 +1,7 @@
 package io.trivet.server;
 
-import io.trivet.server.folder.DivergedException;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
@@ -47,7 +48,7 @@ public final class FatalExit implements FatalErrorHandler {
             return;
         }
         int code = code(cause).code();
-        say(code, message, cause instanceof StoreException || cause instanceof DivergedException ? null : cause);
+        say(code, message, cause instanceof StoreException || cause instanceof Refusal ? null : cause);
         Thread end = new Thread(() -> end(code), "trivet-end");
         end.setDaemon(true);
         end.start();
@@ -55,9 +56,8 @@ public final class FatalExit implements FatalErrorHandler {
 
     /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/exit-codes.md. */
     static ExitCode code(@Nullable Throwable storageFailure) {
-        return storageFailure instanceof NewerFormatException || storageFailure instanceof DivergedException
-                ? ExitCode.DATA_FOLDER
-                : ExitCode.STORAGE;
+        if (storageFailure instanceof Refusal refusal) { return refusal.exitCode(); }
+return storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
     }
 
     @Override
@@ -76,7 +76,7 @@ public final class FatalExit implements FatalErrorHandler {
      * @return the exit code
      */
     public int notStarted(Throwable cause) {
-        if (cause instanceof StartupException e) {
+        if (cause instanceof Refusal e) {
             exitCode = e.exitCode().code();
             say(exitCode, String.valueOf(e.getMessage()), null);
         } else {

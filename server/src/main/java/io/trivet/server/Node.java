@@ -5,22 +5,20 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.DataFolderException;
-import io.trivet.server.folder.DivergedException;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.Monitor;
-import io.trivet.server.raft.NotRepairedException;
 import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.RepairMetrics;
 import io.trivet.server.raft.SelfRepair;
-import io.trivet.server.raft.membership.NotAdmittedException;
-import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.JRaftGlobals;
@@ -41,6 +39,7 @@ import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Names;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
@@ -90,26 +89,25 @@ public final class Node implements AutoCloseable {
      *
      * @param fatal ends the process when the node's storage fails later
      */
-    public static Node start(NodeConfig config, FatalErrorHandler fatal) throws StartupException, InterruptedException {
+    public static Node start(NodeConfig config, FatalErrorHandler fatal) throws InterruptedException {
         Node node = new Node(withinOpenFiles(config));
         try {
             node.startOrRepair(fatal);
             return node;
-        } catch (StartupException | RuntimeException | InterruptedException e) {
+        } catch (RuntimeException | InterruptedException e) {
             node.closeParts();
             throw e;
         }
     }
 
     /** Allows clients no more connections than leave the node the files that it needs itself. */
-    private static NodeConfig withinOpenFiles(NodeConfig config) throws StartupException {
+    private static NodeConfig withinOpenFiles(NodeConfig config)  {
         OpenFiles files = OpenFiles.ofProcess();
         int connections = files.forClients(config);
         String limit = "this process may open only " + files.limit() + " files";
         String advice = "raise the limit to " + OpenFiles.wanted(config) + " (ulimit -n, or LimitNOFILE of systemd)";
         if (connections == 0) {
-            throw new StartupException(
-                    ExitCode.CONFIGURATION, limit + ", and the node needs them all itself; " + advice, null);
+            throw Reason.CONFIGURATION.because( limit + ", and the node needs them all itself; " + advice, null);
         } else if (connections < config.http().maxConnections()) {
             LOG.warn(
                     "{}, so it takes {} connections of clients, and not the {} of http.max_connections; {}",
@@ -122,19 +120,19 @@ public final class Node implements AutoCloseable {
     }
 
     /** Damage that only the start finds is repaired by a second one. */
-    private synchronized void startOrRepair(FatalErrorHandler exit) throws StartupException, InterruptedException {
+    private synchronized void startOrRepair(FatalErrorHandler exit) throws InterruptedException {
         JRaftGlobals.load();
         Names.cacheBriefly();
         ConfiguredFiles.check(config);
-        DataFolder folder = opened(openFolder());
+        DataFolder folder = opened(DataFolder.open(config));
         try {
             startParts(folder, exit);
-        } catch (StartupException e) {
+        } catch (Refusal e) {
             if (!note(folder, e)) {
                 throw e;
             }
             closeParts();
-            startParts(opened(openFolder()), exit);
+            startParts(opened(DataFolder.open(config)), exit);
         }
     }
 
@@ -159,7 +157,7 @@ public final class Node implements AutoCloseable {
         };
     }
 
-    private void startParts(DataFolder folder, FatalErrorHandler exit) throws StartupException, InterruptedException {
+    private void startParts(DataFolder folder, FatalErrorHandler exit) throws InterruptedException {
         FatalErrorHandler fatal = notingDamage(folder, exit);
         long started = scheduler.nanoTime();
         Metrics metrics = opened(new Metrics());
@@ -247,9 +245,9 @@ public final class Node implements AutoCloseable {
         closeParts();
         try {
             startOrRepair(fatal);
-        } catch (StartupException | InterruptedException | RuntimeException | Error e) {
+        } catch (InterruptedException | RuntimeException | Error e) {
             closeParts();
-            if (e instanceof StartupException failed && failed.exitCode() == ExitCode.REMOVED) {
+            if (e instanceof Refusal failed && failed.exitCode() == ExitCode.REMOVED) {
                 fatal.removed(String.valueOf(e.getMessage()));
             } else {
                 fatal.halt("the node cannot restart for the takeover: " + e.getMessage(), e);
@@ -296,39 +294,26 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private DataFolder openFolder() throws StartupException {
-        try {
-            return DataFolder.open(config);
-        } catch (DataFolderException e) {
-            throw new StartupException(ExitCode.of(e), String.valueOf(e.getMessage()), e);
-        }
-    }
 
-    private Position repair(DataFolder folder, SelfRepair repair) throws StartupException, InterruptedException {
+
+    private Position repair(DataFolder folder, SelfRepair repair) throws InterruptedException {
         checkRaftAddress();
         try {
             Position position = repair.run();
             folder.prepareRaft();
             return position;
-        } catch (RemovedException e) {
-            throw new StartupException(ExitCode.REMOVED, String.valueOf(e.getMessage()), e);
-        } catch (NotRepairedException e) {
-            throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
-        } catch (DataFolderException e) {
-            throw new StartupException(ExitCode.of(e), String.valueOf(e.getMessage()), e);
+        
         } catch (AccessDeniedException e) {
-            throw new StartupException(
-                    ExitCode.DATA_FOLDER, "permission denied for " + e.getFile() + "; give it to the node's user", e);
+            throw Reason.UNUSABLE_DIRECTORY.because( "permission denied for " + e.getFile() + "; give it to the node's user", e);
         } catch (IOException | UncheckedIOException | StoreException e) {
-            throw new StartupException(
-                    FatalExit.code(e),
+            throw (e instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE).because(
                     "the data in " + folder.root() + " cannot be read or repaired: " + e.getMessage(),
                     e);
         }
     }
 
     private @Nullable TlsConnections openTls(
-            String listener, NodeConfig.@Nullable Tls tls, int threads, Metrics metrics) throws StartupException {
+            String listener, NodeConfig.@Nullable Tls tls, int threads, Metrics metrics)  {
         if (tls == null) {
             return null;
         }
@@ -343,7 +328,7 @@ public final class Node implements AutoCloseable {
                     listener);
             return connections;
         } catch (TlsException e) {
-            throw new StartupException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
+            throw Reason.CONFIGURATION.because( String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -353,7 +338,7 @@ public final class Node implements AutoCloseable {
             @Nullable AuditLog audit,
             Metrics metrics,
             Executor scrapes)
-            throws StartupException {
+             {
         try {
             return HttpServer.start(scheduler, config, threads, tls, audit, metrics, scrapes);
         } catch (RuntimeException e) {
@@ -361,19 +346,18 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void listenForProbes(HttpServer http, IoThreads threads) throws StartupException {
+    private void listenForProbes(HttpServer http, IoThreads threads)  {
         NodeConfig.Address address = config.http().probeListen();
         try {
             if (address != null) {
                 opened(http.listenForProbes(threads, address));
             }
         } catch (IOException | RuntimeException e) {
-            throw new StartupException(
-                    ExitCode.ADDRESS, "cannot listen on http.probe_listen, " + address + ": " + e.getMessage(), e);
+            throw Reason.ADDRESS.because( "cannot listen on http.probe_listen, " + address + ": " + e.getMessage(), e);
         }
     }
 
-    private Store openStore(Path path) throws StartupException {
+    private Store openStore(Path path)  {
         NodeConfig.Storage storage = config.storage();
         try {
             return Store.open(
@@ -385,12 +369,12 @@ public final class Node implements AutoCloseable {
                             storage.writeBufferBytes(),
                             OpenFiles.ofProcess().forStore()));
         } catch (StoreException e) {
-            throw new StartupException(FatalExit.code(e), String.valueOf(e.getMessage()), e);
+            throw (e instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE).because( String.valueOf(e.getMessage()), e);
         }
     }
 
     private BackupService startBackups(RaftService raft, Store store, DataFolder folder, Metrics metrics)
-            throws StartupException {
+             {
         try {
             return new BackupService(
                     scheduler,
@@ -402,7 +386,7 @@ public final class Node implements AutoCloseable {
                     raft::damaged,
                     metrics);
         } catch (StoreException e) {
-            throw new StartupException(ExitCode.STORAGE, String.valueOf(e.getMessage()), e);
+            throw Reason.STORAGE.because( String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -415,7 +399,7 @@ public final class Node implements AutoCloseable {
             Metrics metrics,
             IoThreads clients,
             @Nullable TlsConnections tls)
-            throws StartupException, InterruptedException {
+            throws InterruptedException {
         try {
             return RaftService.start(
                     scheduler,
@@ -429,14 +413,9 @@ public final class Node implements AutoCloseable {
                     metrics,
                     clients,
                     tls);
-        } catch (RemovedException e) {
-            throw new StartupException(ExitCode.REMOVED, String.valueOf(e.getMessage()), e);
-        } catch (NotAdmittedException | DivergedException e) {
-            throw new StartupException(ExitCode.DATA_FOLDER, String.valueOf(e.getMessage()), e);
-        } catch (RuntimeException e) {
+        } catch (Refusal e) { throw e; } catch (RuntimeException e) {
             // JRaft throws many kinds of exceptions; each means that its files or its address cannot be used.
-            throw new StartupException(
-                    ExitCode.STORAGE,
+            throw Reason.STORAGE.because(
                     "Raft cannot start from " + folder.raft() + ": "
                             + Threads.unwrap(e).getMessage(),
                     e);
@@ -444,7 +423,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** JRaft opens its log before it listens. It is better to report a taken port before anything has happened. */
-    private void checkRaftAddress() throws StartupException {
+    private void checkRaftAddress()  {
         NodeConfig.Address address = config.raft().listen();
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -454,7 +433,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static StartupException cannotListen(String what, NodeConfig.Address address, Exception e) {
+    private static Refusal cannotListen(String what, NodeConfig.Address address, Exception e) {
         Throwable cause = e.getCause() instanceof BindException bind ? bind : e;
         InetSocketAddress socket = new InetSocketAddress(address.host(), address.port());
         String why = socket.isUnresolved() ? "the name is not known here" : String.valueOf(cause.getMessage());
@@ -462,8 +441,7 @@ public final class Node implements AutoCloseable {
                 ? ""
                 : "; where others reach this machine by an address that it does not have itself, set " + what
                         + ".listen to 0.0.0.0:" + address.port();
-        return new StartupException(
-                ExitCode.ADDRESS, "cannot listen on the " + what + " address " + address + ": " + why + advice, e);
+        return Reason.ADDRESS.because( "cannot listen on the " + what + " address " + address + ": " + why + advice, e);
     }
 
     private static boolean isOfThisMachine(InetSocketAddress socket) {

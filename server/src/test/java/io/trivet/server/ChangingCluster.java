@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.testing.FreePorts;
 import java.io.IOException;
@@ -127,7 +129,7 @@ abstract class ChangingCluster {
         Thread thread = new Thread(() -> {
             try {
                 node.complete(Node.start(config, end));
-            } catch (StartupException | InterruptedException | RuntimeException e) {
+            } catch (InterruptedException | RuntimeException e) {
                 node.completeExceptionally(e);
             }
         });
@@ -191,7 +193,7 @@ abstract class ChangingCluster {
     String removed(String id) throws Exception {
         CompletableFuture<String> atStart = new CompletableFuture<>();
         nodes.get(id).node().whenComplete((node, failure) -> {
-            if (failure instanceof StartupException e) {
+            if (failure instanceof Refusal e) {
                 assertEquals(ExitCode.REMOVED, e.exitCode());
                 atStart.complete(e.getMessage());
             }

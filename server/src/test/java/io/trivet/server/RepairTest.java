@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -409,8 +411,8 @@ class RepairTest {
     }
 
     private void assertRefused(int node, String why) {
-        StartupException refused =
-                (StartupException) assertThrows(IllegalStateException.class, () -> cluster.start(node))
+        Refusal refused =
+                (Refusal) assertThrows(IllegalStateException.class, () -> cluster.start(node))
                         .getCause();
         assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
         assertTrue(refused.getMessage().contains(why), refused::getMessage);

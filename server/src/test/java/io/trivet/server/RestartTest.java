@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -77,7 +79,7 @@ class RestartTest {
             database.write(batch);
             database.flush();
         }
-        StartupException refusal = assertThrows(StartupException.class, node::start);
+        Refusal refusal = assertThrows(Refusal.class, node::start);
         assertEquals(ExitCode.DATA_FOLDER, refusal.exitCode());
         assertEquals(
                 "the store in " + store + " has format version " + (Meta.NEWEST_FORMAT + 1)
@@ -148,8 +150,8 @@ class RestartTest {
     @Test
     void when_folderIsInUse_then_secondNodeIsRefused() throws Exception {
         try (TestNode node = new TestNode(folder)) {
-            StartupException refused =
-                    assertThrows(StartupException.class, () -> Node.start(node.config(), (m, c) -> {}));
+            Refusal refused =
+                    assertThrows(Refusal.class, () -> Node.start(node.config(), (m, c) -> {}));
             assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
             assertTrue(refused.getMessage().contains("in use"), refused.getMessage());
         }
@@ -258,7 +260,7 @@ class RestartTest {
         }
         try {
             node.restartWith("storage.repair=false");
-        } catch (StartupException e) {
+        } catch (Refusal e) {
             assertEquals(ExitCode.STORAGE, e.exitCode());
             return;
         }
@@ -275,7 +277,7 @@ class RestartTest {
     }
 
     private static void assertRefused(TestNode node, ExitCode code, String why) {
-        StartupException refused = assertThrows(StartupException.class, node::start);
+        Refusal refused = assertThrows(Refusal.class, node::start);
         assertEquals(code, refused.exitCode(), refused.getMessage());
         assertTrue(refused.getMessage().contains(why), refused.getMessage());
     }
@@ -286,13 +288,13 @@ class RestartTest {
             int port = node.config().self().raft().port();
             TestNode second = new TestNode(folder.resolve("b"));
             second.close();
-            StartupException http = assertThrows(
-                    StartupException.class,
+            Refusal http = assertThrows(
+                    Refusal.class,
                     () -> new TestNode(folder.resolve("c"), "members[0].http=127.0.0.1:" + node.port()));
             assertEquals(ExitCode.ADDRESS, http.exitCode());
             assertTrue(http.getMessage().contains("http address 127.0.0.1:" + node.port()), http.getMessage());
-            StartupException raft = assertThrows(
-                    StartupException.class,
+            Refusal raft = assertThrows(
+                    Refusal.class,
                     () -> new TestNode(folder.resolve("d"), "members[0].raft=127.0.0.1:" + port));
             assertEquals(ExitCode.ADDRESS, raft.exitCode());
             assertTrue(raft.getMessage().contains("raft address 127.0.0.1:" + port), raft.getMessage());

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
 import io.trivet.testing.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -220,8 +222,8 @@ class TokenTest {
     @Test
     void when_theRootTokenCannotBeRead_then_theNodeDoesNotStart() {
         Path file = folder.resolve("missing");
-        StartupException refusal =
-                assertThrows(StartupException.class, () -> new TestNode(folder, "auth.root_token_file=" + file));
+        Refusal refusal =
+                assertThrows(Refusal.class, () -> new TestNode(folder, "auth.root_token_file=" + file));
         assertEquals(ExitCode.CONFIGURATION, refusal.exitCode());
         assertTrue(refusal.getMessage()
                 .endsWith("cannot read the root token in " + file + ": there is no such file or folder"));

@@ -5,7 +5,6 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Origin;
@@ -109,9 +108,9 @@ public final class Restore {
      * Restores a backup file.
      *
      * @throws BackupException when the file is not a complete backup, or the disk fails
-     * @throws DataFolderException when the folder is in use, or holds something that must not be overwritten
+     * @throws Refusal when the folder is in use, or holds something that must not be overwritten
      */
-    public Result run(Path file, Progress progress) throws BackupException, DataFolderException {
+    public Result run(Path file, Progress progress) throws BackupException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw new BackupException(Kind.DATA_FOLDER, root + " is a file, and no data folder", null);
         }
@@ -286,7 +285,7 @@ public final class Restore {
         }
     }
 
-    private int fill(Restorable backup, String origin, Progress progress) throws BackupException, DataFolderException {
+    private int fill(Restorable backup, String origin, Progress progress) throws BackupException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
             folder.clear();

@@ -1,8 +1,8 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.raft.OfflineLog;
@@ -63,7 +63,7 @@ public final class StoppedNode implements Source {
             }
             Path checkpoint = prepare(folder);
             BackupFile.write(checkpoint, out);
-        } catch (DataFolderException e) {
+        } catch (Refusal e) {
             throw new BackupException(Kind.DATA_FOLDER, String.valueOf(e.getMessage()), e);
         } catch (StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);

@@ -1,11 +1,11 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.ExitCode;
 import io.trivet.server.NodeUser;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.CertificateAuthority.Credential;
 import io.trivet.server.tls.TlsException;

@@ -1,7 +1,7 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.ExitCode;
 import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.failure.ExitCode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;

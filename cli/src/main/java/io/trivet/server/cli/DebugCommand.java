@@ -1,13 +1,13 @@
 package io.trivet.server.cli;
 
 import io.trivet.client.http.Answer;
-import io.trivet.server.ExitCode;
 import io.trivet.server.Version;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;

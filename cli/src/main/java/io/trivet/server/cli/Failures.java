@@ -1,13 +1,12 @@
 package io.trivet.server.cli;
 
 import io.trivet.client.TrivetException;
-import io.trivet.server.ExitCode;
-import io.trivet.server.StartupException;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.folder.DataFolderException;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.tls.TlsException;
 
 /** The only place that turns failures into exit codes and error messages. */
@@ -19,10 +18,9 @@ final class Failures {
             return ExitCode.CONFIGURATION;
         } else if (failure instanceof TlsException) {
             return ExitCode.CONFIGURATION;
-        } else if (failure instanceof StartupException e) {
+        } else if (failure instanceof Refusal e) {
             return e.exitCode();
-        } else if (failure instanceof DataFolderException e) {
-            return ExitCode.of(e);
+        
         } else if (failure instanceof BackupException e) {
             return exitCode(e.kind());
         } else if (failure instanceof ClusterException || failure instanceof TrivetException) {

@@ -1,10 +1,10 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.ExitCode;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.Restorable;
 import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.failure.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

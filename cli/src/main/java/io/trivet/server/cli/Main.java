@@ -1,6 +1,5 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.ExitCode;
 import io.trivet.server.cli.migrate.MigrateCommand;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.RecordCommands;
@@ -8,6 +7,7 @@ import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.takeover.TakeoverCommand;
 import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
+import io.trivet.server.failure.ExitCode;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.ExitCode;
 import io.trivet.server.Version;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
@@ -11,7 +10,7 @@ import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolderException;
+import io.trivet.server.failure.ExitCode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,7 +74,7 @@ final class RestoreCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws ConfigException, BackupException, DataFolderException {
+    public Integer call() throws ConfigException, BackupException {
         Main.logOnlyWarnings();
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
         Restore.Result result;

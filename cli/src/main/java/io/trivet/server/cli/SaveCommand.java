@@ -2,7 +2,6 @@ package io.trivet.server.cli;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
-import io.trivet.server.ExitCode;
 import io.trivet.server.Version;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
@@ -19,6 +18,7 @@ import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -1,15 +1,14 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.ConfiguredFiles;
-import io.trivet.server.ExitCode;
 import io.trivet.server.FatalExit;
 import io.trivet.server.LogOutput;
 import io.trivet.server.Node;
-import io.trivet.server.StartupException;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
 import java.nio.file.Path;
@@ -54,7 +53,7 @@ final class ServerCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws ConfigException, StartupException, TlsException {
+    public Integer call() throws ConfigException, TlsException {
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
         NodeSummary summary = new NodeSummary(config, nodeConfig);
         if (check) {

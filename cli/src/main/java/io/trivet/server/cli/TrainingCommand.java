@@ -2,7 +2,6 @@ package io.trivet.server.cli;
 
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Transport;
-import io.trivet.server.ExitCode;
 import io.trivet.server.FatalExit;
 import io.trivet.server.Node;
 import io.trivet.server.cli.training.Load;
@@ -10,6 +9,7 @@ import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -12,8 +12,8 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.backup.Restore.Step;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.DataFolderException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.Store;
@@ -81,7 +81,7 @@ class RestoreTest {
             assertEquals("someone else's", Files.readString(aside().resolve("store/data")));
         }
         if (step != Step.VERIFIED) {
-            DataFolderException refused = assertThrows(DataFolderException.class, () -> DataFolder.open(config));
+            Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config));
             assertTrue(String.valueOf(refused.getMessage()).contains("bin/restore again"), refused.getMessage());
         }
         restore(config, true, passed -> {});
@@ -99,7 +99,7 @@ class RestoreTest {
         }
         fillWithOtherNode(config);
         assertThrows(Killed.class, () -> restore(config, true, killedAfter(Step.MOVED_ASIDE)));
-        DataFolderException refused = assertThrows(DataFolderException.class, () -> DataFolder.open(config));
+        Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config));
         assertTrue(String.valueOf(refused.getMessage()).contains("was interrupted"), refused.getMessage());
 
         Files.writeString(config.dataDir().resolve("node.json.new"), "{");
@@ -213,7 +213,7 @@ class RestoreTest {
     @Test
     void when_membersChangeAfterARestore_then_noNodeStartsUntilItIsRestoredAgain() throws Exception {
         restore(alone(), false, step -> {});
-        DataFolderException refused = assertThrows(DataFolderException.class, () -> DataFolder.open(config(1)));
+        Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config(1)));
         assertTrue(String.valueOf(refused.getMessage()).contains("restored for other members"), refused.getMessage());
         assertThrows(BackupException.class, () -> restore(config(1), false, step -> {}));
         assertFalse(restore(config(1), true, step -> {}).again());
@@ -236,8 +236,8 @@ class RestoreTest {
     void when_nodeRuns_then_itsFolderIsNotMovedAside() throws Exception {
         NodeConfig config = config(1);
         try (DataFolder running = DataFolder.open(config)) {
-            DataFolderException refused =
-                    assertThrows(DataFolderException.class, () -> restore(config, true, step -> {}));
+            Refusal refused =
+                    assertThrows(Refusal.class, () -> restore(config, true, step -> {}));
             assertTrue(String.valueOf(refused.getMessage()).contains("in use"), refused.getMessage());
             assertTrue(Files.exists(running.root().resolve("node.json")));
         }
@@ -271,7 +271,7 @@ class RestoreTest {
         Files.writeString(folder.resolve("n1"), "a file where the folder above the data folder should be");
         NodeConfig config = config(1);
         Exception refused = assertThrows(Exception.class, () -> restore(config, false, step -> {}));
-        assertTrue(refused instanceof BackupException || refused instanceof DataFolderException, refused.toString());
+        assertTrue(refused instanceof BackupException || refused instanceof Refusal, refused.toString());
         assertEquals(1, String.valueOf(refused.getMessage()).lines().count());
     }
 

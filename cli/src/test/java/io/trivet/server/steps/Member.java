@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.server.Node;
-import io.trivet.server.StartupException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.failure.Refusal;
 import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ final class Member {
                 all.add("data_dir=" + data());
                 node = Node.start(ConfigLoader.load(config(), all), (message, cause) -> exit(own, message));
                 new CountDownLatch(1).await();
-            } catch (StartupException e) {
+            } catch (Refusal e) {
                 exit(own, "code " + e.exitCode().code() + ": " + e.getMessage());
             } catch (Exception | Error e) { // also the interrupt that ends it
                 exit(own, "code 1: " + e);

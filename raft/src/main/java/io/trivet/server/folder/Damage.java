@@ -2,6 +2,8 @@ package io.trivet.server.folder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.statemachine.command.DamagedException;
 import java.io.IOException;
@@ -50,7 +52,7 @@ public record Damage(Kind kind, String detail, Instant found) {
     /** The damage that has caused a failure; null if none has. */
     public static @Nullable Damage causing(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ForgottenException) {
+            if (cause instanceof Refusal refusal && refusal.reason() == Reason.LOST_WRITES) {
                 return of(Kind.FORGOTTEN, cause.getMessage());
             } else if (cause instanceof DamagedLogException) {
                 return of(Kind.LOG, cause.getMessage());

@@ -1,6 +1,8 @@
 package io.trivet.server.folder;
 
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.statemachine.disk.Disk;
@@ -55,10 +57,10 @@ public final class DataFolder implements AutoCloseable {
      * Opens a node's folder to run the node, and creates it if it does not exist. On a full disk it deletes the {@link
      * DownloadFolder}.
      *
-     * @throws DataFolderException when it is in use, belongs to another node or cluster, was written by a newer
+     * @throws Refusal when it is in use, belongs to another node or cluster, was written by a newer
      *     version, was left by an interrupted restore, or belongs to a member that was removed
      */
-    public static DataFolder open(NodeConfig config) throws DataFolderException {
+    public static DataFolder open(NodeConfig config)  {
         return locked(config, folder -> {
             if (folder.isUnused()) {
                 requireNoRestore(folder.root);
@@ -73,10 +75,10 @@ public final class DataFolder implements AutoCloseable {
         });
     }
 
-    private static void requireNoRestore(Path root) throws IOException, DataFolderException {
+    private static void requireNoRestore(Path root) throws IOException {
         Path marker = RestoreMarker.find(root);
         if (marker != null) {
-            throw refused(interrupted(root).getMessage() + ", or delete " + marker + " to start without data", null);
+            throw Reason.WRONG_RESTORE.because(interrupted(root).getMessage() + ", or delete " + marker + " to start without data");
         }
     }
 
@@ -95,15 +97,15 @@ public final class DataFolder implements AutoCloseable {
      * Opens a node's folder to fill it from a backup. It stays in the state RESTORING, in which no node starts, until
      * {@link #update} changes that.
      *
-     * @throws DataFolderException when it holds anything except the remains of an earlier restore
+     * @throws Refusal when it holds anything except the remains of an earlier restore
      */
-    public static DataFolder restore(NodeConfig config) throws DataFolderException {
+    public static DataFolder restore(NodeConfig config)  {
         return locked(config, folder -> {
             if (folder.isUnused()) {
                 folder.update(NodeIdentity.fresh(config.nodeId(), config.clusterId())
                         .with(State.RESTORING, NodeIdentity.EMPTY));
             } else if (folder.identity().state() != State.RESTORING) {
-                throw refused("the data folder " + folder.root + " holds a node already", null);
+                throw Reason.UNUSABLE_DIRECTORY.because("the data folder " + folder.root + " holds a node already");
             }
             RestoreMarker.delete(folder.root);
             folder.closeToOthers();
@@ -113,9 +115,9 @@ public final class DataFolder implements AutoCloseable {
     /**
      * Opens the folder of a node that is not running, whichever node that is, with full access.
      *
-     * @throws DataFolderException when it is in use or no node's folder
+     * @throws Refusal when it is in use or no node's folder
      */
-    public static DataFolder stopped(Path root) throws DataFolderException {
+    public static DataFolder stopped(Path root)  {
         return ofAnybody(root, DataFolder::lock);
     }
 
@@ -123,35 +125,34 @@ public final class DataFolder implements AutoCloseable {
      * Opens the folder of a node that is not running, whichever node that is, for reading. Writes nothing, since its
      * disk may be mounted read-only.
      *
-     * @throws DataFolderException when it is in use or no node's folder
+     * @throws Refusal when it is in use or no node's folder
      */
-    public static DataFolder forReading(Path root) throws DataFolderException {
+    public static DataFolder forReading(Path root)  {
         Path folder = root.toAbsolutePath().normalize();
         return Files.exists(IdentityFile.copyOf(folder.resolve(IDENTITY)))
                 ? opened(folder, null, DataFolder::lockForReading, opened -> {})
                 : ofAnybody(root, DataFolder::lockForReading);
     }
 
-    private static DataFolder ofAnybody(Path root, Locking locking) throws DataFolderException {
+    private static DataFolder ofAnybody(Path root, Locking locking)  {
         Path folder = root.toAbsolutePath().normalize();
         if (Files.notExists(folder.resolve(IDENTITY))) {
-            throw refused(
+            throw Reason.UNUSABLE_DIRECTORY.because(
                     folder + " is no node's data folder: it has no " + IDENTITY
-                            + "; name the right one, or move what is there elsewhere",
-                    null);
+                            + "; name the right one, or move what is there elsewhere");
         }
         return opened(folder, null, locking, opened -> {});
     }
 
     private interface Locking {
-        @Nullable FileChannel lock(Path root) throws IOException, DataFolderException;
+        @Nullable FileChannel lock(Path root) throws IOException;
     }
 
     private interface Check {
-        void accept(DataFolder folder) throws IOException, DataFolderException;
+        void accept(DataFolder folder) throws IOException;
     }
 
-    private static DataFolder locked(NodeConfig config, Check check) throws DataFolderException {
+    private static DataFolder locked(NodeConfig config, Check check)  {
         return opened(
                 config.dataDir().toAbsolutePath().normalize(),
                 NodeIdentity.fresh(config.nodeId(), config.clusterId()),
@@ -161,9 +162,9 @@ public final class DataFolder implements AutoCloseable {
 
     /** @param expected the node that the folder must belong to, unless it is unused; null for any node */
     private static DataFolder opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check)
-            throws DataFolderException {
+             {
         if (Files.isRegularFile(root)) {
-            throw refused(root + " is a file, and no data folder", null);
+            throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data folder");
         }
         FileChannel lockFile = null;
         try {
@@ -171,18 +172,17 @@ public final class DataFolder implements AutoCloseable {
             NodeIdentity found = identity(root, expected);
             if (found == null) {
                 String data = FolderContent.of(root).get(0).getFileName().toString();
-                throw refused(
+                throw Reason.UNUSABLE_DIRECTORY.because(
                         "the data folder " + root + " has data, such as " + data
-                                + ", but no node.json that says whose it is; name another with --set data_dir=FOLDER",
-                        null);
+                                + ", but no node.json that says whose it is; name another with --set data_dir=FOLDER");
             }
             DataFolder folder = new DataFolder(root, lockFile, found);
             check.accept(folder);
             return folder;
         } catch (IOException e) {
             closeQuietly(lockFile);
-            throw DataFolderException.of("the data folder " + root + " cannot be used", e);
-        } catch (DataFolderException e) {
+            throw failure("the data folder " + root + " cannot be used", e);
+        } catch (Refusal e) {
             closeQuietly(lockFile);
             throw e;
         }
@@ -219,20 +219,20 @@ public final class DataFolder implements AutoCloseable {
         return root.resolve("raft");
     }
 
-    private static FileChannel lock(Path root) throws IOException, DataFolderException {
+    private static FileChannel lock(Path root) throws IOException {
         Disk.makeFolders(root);
         FileChannel file = Disk.createFile(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         return locked(root, file, false);
     }
 
     /** A process that runs the node holds the lock exclusively. If there is no lock file, no process holds it. */
-    private static @Nullable FileChannel lockForReading(Path root) throws IOException, DataFolderException {
+    private static @Nullable FileChannel lockForReading(Path root) throws IOException {
         Path file = root.resolve(LOCK);
         return Files.exists(file) ? locked(root, FileChannel.open(file, StandardOpenOption.READ), true) : null;
     }
 
     private static FileChannel locked(Path root, FileChannel file, boolean shared)
-            throws IOException, DataFolderException {
+            throws IOException {
         FileLock lock;
         try {
             lock = file.tryLock(0, Long.MAX_VALUE, shared);
@@ -241,14 +241,14 @@ public final class DataFolder implements AutoCloseable {
         }
         if (lock == null) {
             file.close();
-            throw refused("the data folder " + root + " is in use by another process", null);
+            throw Reason.IN_USE.because("the data folder " + root + " is in use by another process");
         }
         return file;
     }
 
     /** The identity in node.json; the expected one if the folder is unused; null if there are data but no identity. */
     private static @Nullable NodeIdentity identity(Path root, @Nullable NodeIdentity expected)
-            throws IOException, DataFolderException {
+            throws IOException {
         Path file = root.resolve(IDENTITY);
         if (FolderContent.isHalfMoved(root)) {
             throw interrupted(root);
@@ -263,14 +263,10 @@ public final class DataFolder implements AutoCloseable {
         }
         NodeIdentity identity = IdentityFile.read(takesCopy ? copy : file);
         if (expected != null && !identity.clusterId().equals(expected.clusterId())) {
-            throw refused(
-                    "the data folder " + root + " belongs to cluster " + identity.clusterId() + ", not "
-                            + expected.clusterId(),
-                    null);
+            throw Reason.OTHER_NODE.because("the data folder " + root + " belongs to cluster " + identity.clusterId() + ", not "
+                            + expected.clusterId());
         } else if (expected != null && !identity.nodeId().equals(expected.nodeId())) {
-            throw refused(
-                    "the data folder " + root + " belongs to node " + identity.nodeId() + ", not " + expected.nodeId(),
-                    null);
+            throw Reason.OTHER_NODE.because("the data folder " + root + " belongs to node " + identity.nodeId() + ", not " + expected.nodeId());
         }
         return identity;
     }
@@ -294,8 +290,8 @@ public final class DataFolder implements AutoCloseable {
                 .allMatch(List.of(IDENTITY, IDENTITY + ".new", IDENTITY + ".copy", IDENTITY + ".copy.new")::contains);
     }
 
-    private static DataFolderException interrupted(Path root) {
-        return refused("the restore into the data folder " + root + " was interrupted; run bin/restore again", null);
+    private static Refusal interrupted(Path root) {
+        return Reason.WRONG_RESTORE.because("the restore into the data folder " + root + " was interrupted; run bin/restore again");
     }
 
     /**
@@ -339,7 +335,7 @@ public final class DataFolder implements AutoCloseable {
      *
      * @return the new place; null when there was nothing to finish
      */
-    public static @Nullable Path finishMoveAside(Path root) throws DataFolderException {
+    public static @Nullable Path finishMoveAside(Path root)  {
         if (!FolderContent.isHalfMoved(root)) {
             return null;
         }
@@ -348,26 +344,24 @@ public final class DataFolder implements AutoCloseable {
             lockFile = lock(root);
             return FolderContent.moveInside(root);
         } catch (IOException e) {
-            throw DataFolderException.of("cannot move aside what is in " + root, e);
+            throw failure("cannot move aside what is in " + root, e);
         } finally {
             closeQuietly(lockFile);
         }
     }
 
-    private void checkState() throws DataFolderException {
+    private void checkState()  {
         if (identity.state() == State.RESTORING) {
             throw interrupted(root);
         } else if (identity.state() == State.DIVERGED) {
-            throw refused(divergence(), null);
+            throw divergence();
         } else if (identity.state() == State.REMOVED && isLeftOut()) { // 0.5.0 has noted the removal over the takeover
             identity = identity.with(State.LEFT_OUT, identity.origin());
         } else if (identity.state() == State.REMOVED) {
-            throw refused(
-                    identity.nodeId() + " was removed from cluster " + identity.clusterId()
+            throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
                             + "; to bring the node back, move the data directory "
                             + root + " away, and run:"
-                            + " bin/trivet member add",
-                    null);
+                            + " bin/trivet member add");
         }
     }
 
@@ -378,12 +372,10 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** Applies only to a folder that no node has run on yet; after that the members are those in the Raft log. */
-    private void checkOrigin(NodeConfig config) throws DataFolderException {
+    private void checkOrigin(NodeConfig config)  {
         if (identity.state() == State.NEW && !Origin.fits(identity.origin(), config.members())) {
-            throw refused(
-                    "the data folder " + root + " was restored for other members, or other Raft addresses, than the"
-                            + " configuration lists; restore it again with this configuration and --move-aside",
-                    null);
+            throw Reason.WRONG_RESTORE.because("the data folder " + root + " was restored for other members, or other Raft addresses, than the"
+                            + " configuration lists; restore it again with this configuration and --move-aside");
         }
     }
 
@@ -401,23 +393,20 @@ public final class DataFolder implements AutoCloseable {
     /**
      * Makes the directories that Raft needs, before the store is opened.
      *
-     * @throws DataFolderException when the node {@link #hasLostLog}
+     * @throws Refusal when the node {@link #hasLostLog}
      */
-    public void prepareRaft() throws DataFolderException {
+    public void prepareRaft()  {
         try {
             makeRaftFolders();
         } catch (IOException e) {
-            throw DataFolderException.of("the data folder " + root + " cannot be used", e);
+            throw failure("the data folder " + root + " cannot be used", e);
         }
     }
 
-    private void makeRaftFolders() throws IOException, DataFolderException {
+    private void makeRaftFolders() throws IOException {
         if (hasLostLog()) {
-            throw refused(
-                    "the data folder " + root
-                            + " has lost its raft log, and with it what it has acknowledged; it must not"
-                            + " take part again",
-                    null);
+            throw Reason.LOST_LOG.because("the data folder " + root + " has lost its raft log, and with it what it has acknowledged; it must not"
+                            + " take part again");
         }
         // JRaft creates missing folders, but does not sync the one that contains them. Its vote and its snapshots could
         // then be lost with their folders. It also relies on what it finds in them, which a kill may have kept from
@@ -454,19 +443,18 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
-    public String divergence() {
-        return identity.nodeId()
+    public Refusal divergence() { return Reason.DIVERGED.because(identity.nodeId()
                 + " has writes that the cluster has lost, as when another member's data directory is put"
                 + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
                 + " --data-dir " + root
                 + " (docs/backup.md, \"A node has writes that the cluster lacks\"). Then move that"
                 + " directory away, run bin/trivet member replace " + identity.nodeId()
-                + " --wait 0, and start the node";
+                + " --wait 0, and start the node");
     }
 
-    private static DataFolderException refused(String message, @Nullable Throwable cause) {
-        return new DataFolderException(message, cause);
-    }
+    /** @param what could not be done, as the first half of a sentence */
+private static Refusal failure(String what, IOException cause) {
+ return (Disk.hasFailed(cause) ? Reason.STORAGE : Reason.UNUSABLE_DIRECTORY).because(what + ": " + Disk.reason(cause), cause); }
 
     private static void closeQuietly(@Nullable FileChannel file) {
         if (file != null) {

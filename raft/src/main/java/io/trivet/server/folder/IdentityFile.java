@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.UncachedStream;
 import java.io.IOException;
@@ -65,7 +67,7 @@ final class IdentityFile {
         try {
             read(file);
             return null;
-        } catch (DataFolderException e) {
+        } catch (Refusal e) {
             return e.getCause() == null ? null : String.valueOf(e.getMessage()).replace(ADVICE, "");
         } catch (IOException e) {
             if (e instanceof NoSuchFileException || Disk.isUnreadable(e)) {
@@ -84,9 +86,9 @@ final class IdentityFile {
 
     /**
      * @throws IOException when the file cannot be read
-     * @throws DataFolderException when it is damaged, or of another format
+     * @throws Refusal when it is damaged, or of another format
      */
-    static NodeIdentity read(Path file) throws IOException, DataFolderException {
+    static NodeIdentity read(Path file) throws IOException {
         byte[] bytes = UncachedStream.readAll(file);
         try {
             JsonNode json = JSON.readTree(bytes);
@@ -107,9 +109,9 @@ final class IdentityFile {
             }
             return NodeIdentity.decode(bytes);
         } catch (JacksonException e) {
-            throw new DataFolderException("the file " + file + " is damaged: it is not JSON" + ADVICE, e);
+            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " is damaged: it is not JSON" + ADVICE, e);
         } catch (IOException e) {
-            throw new DataFolderException("the file " + file + " is damaged: " + e.getMessage() + ADVICE, e);
+            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " is damaged: " + e.getMessage() + ADVICE, e);
         }
     }
 
@@ -120,17 +122,15 @@ final class IdentityFile {
         return HexFormat.of().toHexDigits((int) sum.getValue());
     }
 
-    private static void requireFormat(Path file, JsonNode json) throws DataFolderException {
+    private static void requireFormat(Path file, JsonNode json)  {
         int format = json.path("format").asInt(-1);
         String has = "the data folder " + file.getParent() + " has format " + format;
         if (format > NodeIdentity.FORMAT) {
-            throw new DataFolderException(
-                    has + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT, null);
+            throw Reason.OTHER_FORMAT.because(has + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT);
         } else if (format < 1) {
-            throw new DataFolderException("the file " + file + " does not say whose folder this is", null);
+            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " does not say whose folder this is");
         } else if (format < NodeIdentity.FORMAT) {
-            throw new DataFolderException(
-                    has + ", which was never released and which this version does not read", null);
+            throw Reason.OTHER_FORMAT.because(has + ", which was never released and which this version does not read");
         }
     }
 }

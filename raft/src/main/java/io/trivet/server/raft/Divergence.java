@@ -5,8 +5,8 @@ import com.alipay.sofa.jraft.core.AppliedIndex;
 import com.alipay.sofa.jraft.core.NodeLog;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.DivergedException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.storage.AppliedFile;
@@ -107,6 +107,6 @@ final class Divergence implements DivergenceCheck.Log {
         } catch (IOException e) { // it finds the same again after its next start
             LOG.error("cannot note in {} that the node has diverged: {}", folder.root(), Disk.reason(e));
         }
-        fatal.halt(folder.divergence(), new DivergedException(folder));
+        Refusal diverged = folder.divergence(); fatal.halt(String.valueOf(diverged.getMessage()), diverged);
     }
 }

@@ -9,9 +9,8 @@ import com.alipay.sofa.jraft.core.NodeLog;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.DivergedException;
-import io.trivet.server.folder.ForgottenException;
 import io.trivet.server.raft.election.ElectionTimers;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -41,7 +40,7 @@ final class JRaftGroup implements AutoCloseable {
     /**
      * Opens the log, the vote and the snapshots, and starts the node.
      *
-     * @throws DivergedException when the log has another entry than the store has applied
+     * @throws Refusal when the log has another entry than the store has applied
      * @throws RuntimeException when they cannot be used, or are older than the store
      */
     Node start(Store store, DataFolder folder) {
@@ -55,7 +54,7 @@ final class JRaftGroup implements AutoCloseable {
             if (loggedTerm == 0) {
                 throw new IllegalStateException("the entry " + applied + " of the raft log cannot be read");
             } else if (loggedTerm != appliedTerm) { // releases up to 0.5.0 let a leader replace such entries
-                throw new DivergedException(folder);
+                throw folder.divergence();
             }
         }
         LearnerStart.complete(jraft);
@@ -69,7 +68,7 @@ final class JRaftGroup implements AutoCloseable {
         }
         long last = jraft.getLastLogIndex();
         if (last < applied) {
-            throw new ForgottenException("the raft log ends at index " + last + ", but the store has applied index "
+            throw Reason.LOST_WRITES.because("the raft log ends at index " + last + ", but the store has applied index "
                     + applied + "; the log has lost entries");
         }
     }

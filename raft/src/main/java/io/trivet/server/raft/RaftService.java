@@ -20,10 +20,8 @@ import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.LagMonitor;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.membership.NotAdmittedException;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.RemovalMonitor;
-import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
@@ -111,9 +109,9 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
      * @param waiting receives what the node is waiting for before it may join
      * @param clients the I/O threads that serve clients
      * @param tls for the connections between members; null for connections without
-     * @throws NotAdmittedException when the node must not take part as it is
-     * @throws RemovedException when it was removed from the cluster
-     * @throws io.trivet.server.folder.DivergedException when it has writes that the cluster lacks
+     * @throws Refusal when the node must not take part as it is
+     * @throws Refusal when it was removed from the cluster
+     * @throws Refusal when it has writes that the cluster lacks
      * @throws RuntimeException when the log or the vote cannot be used, or the address cannot be listened on
      */
     public static RaftService start(

@@ -4,6 +4,8 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity;
@@ -84,9 +86,9 @@ public final class SelfRepair {
      * It is left to the start and the scrub to refuse that.
      *
      * @throws IOException when the disk fails
-     * @throws io.trivet.server.raft.membership.RemovedException when it was removed, or a takeover has left it out
+     * @throws Refusal when it was removed, or a takeover has left it out
      */
-    public Position run() throws IOException, InterruptedException, NotRepairedException {
+    public Position run() throws IOException, InterruptedException {
         new RepairFolder(folder).recover();
         Standing.requireIncluded(folder);
         Inspection inspection = inspect();
@@ -127,14 +129,14 @@ public final class SelfRepair {
     }
 
     /** No checksum shows such damage, so the node would pass for intact. A refused start leaves the proof as it is, for the next one. */
-    private void requireRepairable(Damage damage) throws NotRepairedException {
+    private void requireRepairable(Damage damage)  {
         if (isAlone()) {
-            throw new NotRepairedException(damage.detail() + ". " + config.nodeId()
+            throw Reason.NOT_REPAIRED.because(damage.detail() + ". " + config.nodeId()
                     + " cannot repair itself without another member, and stays down. To go on, " + salvage());
         } else if (folder.identity().state() == NodeIdentity.State.TAKING_OVER) {
             throw notDuringTakeover(damage);
         } else if (!config.storage().repairs()) {
-            throw new NotRepairedException(repairIsOff(damage));
+            throw Reason.NOT_REPAIRED.because(repairIsOff(damage));
         }
     }
 
@@ -142,8 +144,8 @@ public final class SelfRepair {
         return KnownMembers.of(config, folder).all().isEmpty();
     }
 
-    private NotRepairedException notDuringTakeover(Damage damage) {
-        return new NotRepairedException(damage.detail() + ". " + config.nodeId()
+    private Refusal notDuringTakeover(Damage damage) {
+        return Reason.NOT_REPAIRED.because(damage.detail() + ". " + config.nodeId()
                 + " cannot repair itself in the middle of a takeover" + advice());
     }
 
@@ -152,13 +154,13 @@ public final class SelfRepair {
     }
 
     /** A repair counts also if the clock was set back since. */
-    private void requireFewRepairs(Damage damage) throws IOException, NotRepairedException {
+    private void requireFewRepairs(Damage damage) throws IOException {
         Instant now = Instant.now();
         long recent = RepairHistory.read(folder.raft()).stream()
                 .filter(repair -> Duration.between(repair.repaired(), now).abs().toDays() == 0)
                 .count();
         if (recent >= config.storage().maxRepairsPerDay()) {
-            throw new NotRepairedException(
+            throw Reason.NOT_REPAIRED.because(
                     damage.detail() + ". " + config.nodeId() + " stays down, as it has repaired itself " + recent
                             + " times within 24 hours (storage.max_repairs_per_day): its disk is bad, or its memory. Check both. Then "
                             + replacement());
@@ -181,7 +183,7 @@ public final class SelfRepair {
 
     /** Null when the node has no other member, and cannot repair itself alone. */
     private @Nullable Repair rebuild(List<Damage> damages)
-            throws IOException, InterruptedException, NotRepairedException {
+            throws IOException, InterruptedException {
         KnownMembers known = KnownMembers.of(config, folder);
         PeerService peers = new PeerService(config, folder);
         try (MemberNetwork members = network.apply(peers)) {
@@ -193,7 +195,7 @@ public final class SelfRepair {
     }
 
     private @Nullable Repair rebuild(List<Damage> damages, PeerService peers, MemberNetwork members, Standing standing)
-            throws IOException, InterruptedException, NotRepairedException {
+            throws IOException, InterruptedException {
         String group = JRaftOptions.groupId(
                 config.clusterId(),
                 Objects.requireNonNull(folder.identity().formation()).id());
@@ -220,7 +222,7 @@ public final class SelfRepair {
     }
 
     private @Nullable Repair repeat(Rebuild rebuild, Standing standing, Damage damage)
-            throws IOException, InterruptedException, NotRepairedException {
+            throws IOException, InterruptedException {
         Set<String> logged = new HashSet<>();
         Duration pause = FIRST_PAUSE;
         Deadline patience = Deadline.after(PATIENCE, scheduler);

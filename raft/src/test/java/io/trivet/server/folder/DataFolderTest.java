@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.command.Member;
 import java.nio.file.Files;
@@ -81,7 +83,7 @@ class DataFolderTest {
     }
 
     private void assertRefused(String why) {
-        DataFolderException refused = assertThrows(DataFolderException.class, () -> DataFolder.open(config));
+        Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config));
         assertTrue(String.valueOf(refused.getMessage()).contains(why), refused.getMessage());
     }
 
@@ -137,7 +139,7 @@ class DataFolderTest {
             Files.write(file, wrong);
             try {
                 assertEquals(identity, IdentityFile.read(file), "bit " + bit);
-            } catch (DataFolderException e) {
+            } catch (Refusal e) {
                 assertTrue(e.getMessage().contains("is damaged"), e::getMessage);
             }
         }
@@ -163,13 +165,11 @@ class DataFolderTest {
     void when_theIdentityCannotBeRead_then_theDiskIsBlamed() throws Exception {
         Files.createSymbolicLink(root.resolve("node.json"), Path.of("/proc/self/mem"));
 
-        assertTrue(assertThrows(DataFolderException.class, () -> DataFolder.open(config))
-                .isOfDisk());
+        assertEquals(Reason.STORAGE, assertThrows(Refusal.class, () -> DataFolder.open(config)).reason());
 
         Files.delete(root.resolve("node.json"));
         Files.writeString(root.resolve("node.json"), "{");
-        assertFalse(assertThrows(DataFolderException.class, () -> DataFolder.open(config))
-                .isOfDisk());
+        assertEquals(Reason.CORRUPT_IDENTITY, assertThrows(Refusal.class, () -> DataFolder.open(config)).reason());
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.trivet.server.cli.records;
 import io.trivet.client.ConditionFailedException;
 import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.ExitCode;
+import io.trivet.server.failure.ExitCode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -4,7 +4,7 @@ import io.trivet.client.ConditionFailedException;
 import io.trivet.client.KeyValue;
 import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.ExitCode;
+import io.trivet.server.failure.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

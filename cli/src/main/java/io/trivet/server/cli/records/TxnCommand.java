@@ -3,7 +3,7 @@ package io.trivet.server.cli.records;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.ExitCode;
+import io.trivet.server.failure.ExitCode;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

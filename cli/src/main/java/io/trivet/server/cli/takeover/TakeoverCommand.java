@@ -2,7 +2,6 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.ExitCode;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.Terminal;
@@ -10,6 +9,7 @@ import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Settings;
+import io.trivet.server.failure.ExitCode;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.util.HashSet;

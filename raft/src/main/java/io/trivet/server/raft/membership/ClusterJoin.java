@@ -3,6 +3,7 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
@@ -78,8 +79,8 @@ public final class ClusterJoin {
      * formed.
      *
      * @param waiting receives what the node is waiting for, after each look at the others
-     * @throws NotAdmittedException when it must not take part in the cluster as it is
-     * @throws RemovedException when it was removed
+     * @throws Refusal when it must not take part in the cluster as it is
+     * @throws Refusal when it was removed
      */
     public static Members join(
             Scheduler scheduler,
@@ -93,7 +94,7 @@ public final class ClusterJoin {
         String instance = folder.identity().instance();
         Members members = new Members(store, formation, instance, config);
         if (members.current().removed().contains(instance) && MemberCheck.noteRemoved(folder)) {
-            throw RemovedException.of(config.nodeId());
+            throw Reason.REMOVED.because(config.nodeId() + " was removed from the cluster");
         }
         MemberCheck.checkLists(config, members, folder.root());
         return members;
@@ -162,15 +163,15 @@ public final class ClusterJoin {
         }
         Member known = introduction.member(self.nodeId());
         if (introduction.hasRemoved(self.instance())) {
-            throw RemovedException.of(self.nodeId());
+            throw Reason.REMOVED.because(self.nodeId() + " was removed from the cluster");
         } else if (introduction.level() > Level.NEWEST) {
-            throw new NotAdmittedException("the cluster of " + source.id() + " has level " + introduction.level()
+            throw Reason.OTHER_FORMAT.because("the cluster of " + source.id() + " has level " + introduction.level()
                     + ", this build understands up to " + Level.NEWEST + ": upgrade this node");
         } else if (isThis(known) || formation.members().stream().anyMatch(this::isThis)) {
             admitted(formation);
             return "";
         } else if (!self.origin().equals(NodeIdentity.EMPTY)) {
-            throw new NotAdmittedException(source.id() + " is part of a running cluster " + config.clusterId()
+            throw Reason.WRONG_RESTORE.because(source.id() + " is part of a running cluster " + config.clusterId()
                     + ", but this node was restored from a backup: stop all nodes and restore all of them from the same"
                     + " file, or start this one with an empty data folder");
         } else if (known == null) {
@@ -210,7 +211,7 @@ public final class ClusterJoin {
                         + " bin/trivet member replace " + config.nodeId() + endpoint(source)
                         + " --wait 0, and start the node";
         if (introduction.confirmed()) {
-            throw new NotAdmittedException("the data folder " + folder.root() + " is empty, but " + source.id()
+            throw Reason.LOST_DIRECTORY.because("the data folder " + folder.root() + " is empty, but " + source.id()
                     + " says that " + config.nodeId() + " is a member that has data: if " + remedy);
         }
         return "waits for a quorum: " + source.id()
@@ -227,7 +228,7 @@ public final class ClusterJoin {
                 + config.self().raft() + ": correct the configuration, or run: bin/trivet member replace " + known.id()
                 + " --raft " + config.self().raft() + " --http " + config.self().http();
         if (introduction.confirmed()) {
-            throw new NotAdmittedException(differs);
+            throw Reason.OTHER_ADDRESS.because(differs);
         }
         return "waits for a quorum: " + differs;
     }
@@ -313,10 +314,10 @@ public final class ClusterJoin {
                     + ", whose data folder is empty while this node was restored from a backup:"
                     + " restore it from the same file";
         } else if (self.origin().equals(NodeIdentity.EMPTY)) {
-            throw new NotAdmittedException("this node is empty, but " + member.id()
+            throw Reason.WRONG_RESTORE.because("this node is empty, but " + member.id()
                     + " was restored from a backup: restore this one from the same file");
         }
-        throw new NotAdmittedException("this node and " + member.id() + " were restored from different backups, or for"
+        throw Reason.WRONG_RESTORE.because("this node and " + member.id() + " were restored from different backups, or for"
                 + " different members, " + self.origin() + " and " + other.origin()
                 + ": restore all from the same file with the same members");
     }

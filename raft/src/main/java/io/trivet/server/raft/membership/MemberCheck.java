@@ -1,6 +1,7 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.command.Member;
@@ -34,7 +35,7 @@ final class MemberCheck {
     /**
      * Compares the members in the configuration with the cluster's. The cluster's are the ones that count.
      *
-     * @throws NotAdmittedException when the cluster knows this node at another address
+     * @throws Refusal when the cluster knows this node at another address
      */
     static void checkLists(NodeConfig config, Members members, Path folder) {
         Member known = members.current().member(config.nodeId());
@@ -73,7 +74,7 @@ final class MemberCheck {
                 .filter(member -> config.members().stream()
                         .anyMatch(listed -> listed.raft().equals(member.raft())))
                 .count();
-        throw new NotAdmittedException(
+        throw Reason.OTHER_ADDRESS.because(
                 inPlace > members.size() / 2
                         ? moved + "correct the configuration, or start with an empty data folder after: bin/trivet"
                                 + " member replace " + self.id() + " --raft " + self.raft() + " --http "

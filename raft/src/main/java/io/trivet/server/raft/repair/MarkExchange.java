@@ -7,7 +7,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.ForgottenException;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
@@ -105,7 +105,7 @@ public final class MarkExchange implements AutoCloseable {
     /**
      * Asks all members, before Raft starts. Blocks for up to a second while one is silent and no leader has responded.
      *
-     * @throws ForgottenException when one knows that this node had come further
+     * @throws Refusal when one knows that this node had come further
      */
     public void requireNothingForgotten() {
         CompletableFuture<Void> leaderHeard = new CompletableFuture<>();
@@ -118,7 +118,7 @@ public final class MarkExchange implements AutoCloseable {
                 .toArray(CompletableFuture<?>[]::new);
         await(CompletableFuture.anyOf(leaderHeard, CompletableFuture.allOf(asked)), START_PATIENCE);
         if (forgotten.isDone()) {
-            throw new ForgottenException(forgotten.join());
+            throw Reason.LOST_WRITES.because(forgotten.join());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.ForgottenException;
+import io.trivet.server.failure.Refusal.Reason;
 
 /**
  * How far a node has come.
@@ -16,11 +16,11 @@ public record Position(long term, long lastIndex) {
      * Every entry is synced before it is applied. Must be called before Raft starts: the only voter would append other entries in place of
      * the lost ones.
      *
-     * @throws ForgottenException when the log ends before the index that the store has applied
+     * @throws Refusal when the log ends before the index that the store has applied
      */
     public void requireReaches(long applied) {
         if (lastIndex < applied) {
-            throw new ForgottenException("the raft log has lost entries: it ends at index " + lastIndex
+            throw Reason.LOST_WRITES.because("the raft log has lost entries: it ends at index " + lastIndex
                     + ", but the store has applied index " + applied);
         }
     }

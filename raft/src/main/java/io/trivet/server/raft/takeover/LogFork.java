@@ -40,7 +40,7 @@ public final class LogFork {
     /**
      * Does nothing unless the data folder has noted a takeover.
      *
-     * @throws io.trivet.server.raft.membership.RemovedException when the node is left out
+     * @throws Refusal when the node is left out
      * @throws UncheckedIOException when the disk fails
      */
     public static void complete(DataFolder folder, Store store) {

@@ -3,10 +3,10 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.command.Member;
@@ -53,7 +53,7 @@ public final class Standing {
         this.witnesses = witnesses;
     }
 
-    /** @throws RemovedException when the data directory has noted that a takeover left it out */
+    /** @throws Refusal when the data directory has noted that a takeover left it out */
     public static void requireIncluded(DataFolder folder) {
         Succession.requireIncluded(folder);
     }
@@ -61,7 +61,7 @@ public final class Standing {
     /**
      * Asks the others. Blocks for seconds while one is silent.
      *
-     * @throws RemovedException when a quorum confirms that this node was removed, which is noted in its data directory
+     * @throws Refusal when a quorum confirms that this node was removed, which is noted in its data directory
      */
     public void ask() throws IOException {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
@@ -91,7 +91,7 @@ public final class Standing {
                 .join();
         if (introduction != null && introduction.provesRemoval(own, self.instance())) {
             folder.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
-            throw RemovedException.of(self.nodeId());
+            throw Reason.REMOVED.because(self.nodeId() + " was removed from the cluster");
         }
     }
 
@@ -104,12 +104,12 @@ public final class Standing {
      * Whether others have taken over, and count on this node. A takeover is not noted in the data directory: without its store, the node may
      * believe one that it has removed. So each start asks again.
      *
-     * @throws RemovedException when they have taken over without it
+     * @throws Refusal when they have taken over without it
      */
     public boolean hasMissedTakeover() {
         NodeIdentity self = folder.identity();
         if (successor != null && !successor.hasFounder(self.instance())) {
-            throw new RemovedException(Succession.leftOut(self.admitted(successor), folder.root()));
+            throw Reason.REMOVED.because(Succession.leftOut(self.admitted(successor), folder.root()));
         }
         return successor != null;
     }

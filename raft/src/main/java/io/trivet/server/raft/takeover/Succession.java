@@ -1,11 +1,11 @@
 package io.trivet.server.raft.takeover;
 
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
-import io.trivet.server.raft.membership.RemovedException;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.disk.Disk;
@@ -108,10 +108,10 @@ final class Succession {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** @throws RemovedException that says what to do, when a takeover has left this node out */
+    /** @throws Refusal that says what to do, when a takeover has left this node out */
     static void requireIncluded(DataFolder folder) {
         if (folder.identity().state() == State.LEFT_OUT) {
-            throw new RemovedException(leftOut(folder));
+            throw Reason.REMOVED.because(leftOut(folder));
         }
     }
 

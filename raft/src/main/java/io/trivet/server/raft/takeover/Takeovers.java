@@ -66,7 +66,7 @@ public final class Takeovers implements AutoCloseable {
      * up to two seconds while a member is silent and none has a leader.
      *
      * @param leaveRaft has this node take no further part in its Raft group; runs as soon as a successor is noted
-     * @throws io.trivet.server.raft.membership.RemovedException when a takeover has left this node out
+     * @throws Refusal when a takeover has left this node out
      */
     public void start(OwnLog ownLog, Runnable leaveRaft) {
         log = ownLog;

@@ -1,6 +1,4 @@
-package io.trivet.server;
-
-import io.trivet.server.folder.DataFolderException;
+package io.trivet.server.failure;
 
 /**
  * The exit codes of the process, for scripts and service managers; docs/exit-codes.md lists them. 3 is missing here:
@@ -39,10 +37,7 @@ public enum ExitCode {
         this.code = code;
     }
 
-    /** A service manager restarts a node after a failure of its disk, and not after a refusal. */
-    public static ExitCode of(DataFolderException failure) {
-        return failure.isOfDisk() ? STORAGE : DATA_FOLDER;
-    }
+
 
     /** The exit code as a number. */
     public int code() {
