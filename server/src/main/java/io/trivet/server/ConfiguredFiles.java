@@ -20,7 +20,7 @@ public final class ConfiguredFiles {
     private ConfiguredFiles() {}
 
     /** For this process. */
-    static void check(NodeConfig config)  {
+    static void check(NodeConfig config) {
         Path token = config.auth().rootTokenFile();
         if (token != null) {
             try {
@@ -52,7 +52,7 @@ public final class ConfiguredFiles {
     }
 
     /** For this process, and for the user that runs the node: the administrator may read what the node cannot. */
-    public static void checkForNode(NodeConfig config)  {
+    public static void checkForNode(NodeConfig config) {
         check(config);
         Optional<NodeUser> user = NodeUser.other(config.dataDir());
         if (user.isPresent()) {
@@ -81,6 +81,6 @@ public final class ConfiguredFiles {
     }
 
     private static Refusal unreadable(String message, @Nullable Throwable cause) {
-        return Reason.CONFIGURATION.because( message, cause);
+        return Reason.CONFIGURATION.because(message, cause);
     }
 }

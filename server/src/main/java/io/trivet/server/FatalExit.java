@@ -56,8 +56,10 @@ public final class FatalExit implements FatalErrorHandler {
 
     /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/exit-codes.md. */
     static ExitCode code(@Nullable Throwable storageFailure) {
-        if (storageFailure instanceof Refusal refusal) { return refusal.exitCode(); }
-return storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
+        if (storageFailure instanceof Refusal refusal) {
+            return refusal.exitCode();
+        }
+        return storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
     }
 
     @Override

@@ -101,13 +101,13 @@ public final class Node implements AutoCloseable {
     }
 
     /** Allows clients no more connections than leave the node the files that it needs itself. */
-    private static NodeConfig withinOpenFiles(NodeConfig config)  {
+    private static NodeConfig withinOpenFiles(NodeConfig config) {
         OpenFiles files = OpenFiles.ofProcess();
         int connections = files.forClients(config);
         String limit = "this process may open only " + files.limit() + " files";
         String advice = "raise the limit to " + OpenFiles.wanted(config) + " (ulimit -n, or LimitNOFILE of systemd)";
         if (connections == 0) {
-            throw Reason.CONFIGURATION.because( limit + ", and the node needs them all itself; " + advice, null);
+            throw Reason.CONFIGURATION.because(limit + ", and the node needs them all itself; " + advice, null);
         } else if (connections < config.http().maxConnections()) {
             LOG.warn(
                     "{}, so it takes {} connections of clients, and not the {} of http.max_connections; {}",
@@ -294,26 +294,24 @@ public final class Node implements AutoCloseable {
         }
     }
 
-
-
     private Position repair(DataFolder folder, SelfRepair repair) throws InterruptedException {
         checkRaftAddress();
         try {
             Position position = repair.run();
             folder.prepareRaft();
             return position;
-        
+
         } catch (AccessDeniedException e) {
-            throw Reason.UNUSABLE_DIRECTORY.because( "permission denied for " + e.getFile() + "; give it to the node's user", e);
+            throw Reason.UNUSABLE_DIRECTORY.because(
+                    "permission denied for " + e.getFile() + "; give it to the node's user", e);
         } catch (IOException | UncheckedIOException | StoreException e) {
-            throw (e instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE).because(
-                    "the data in " + folder.root() + " cannot be read or repaired: " + e.getMessage(),
-                    e);
+            throw (e instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE)
+                    .because("the data in " + folder.root() + " cannot be read or repaired: " + e.getMessage(), e);
         }
     }
 
     private @Nullable TlsConnections openTls(
-            String listener, NodeConfig.@Nullable Tls tls, int threads, Metrics metrics)  {
+            String listener, NodeConfig.@Nullable Tls tls, int threads, Metrics metrics) {
         if (tls == null) {
             return null;
         }
@@ -328,7 +326,7 @@ public final class Node implements AutoCloseable {
                     listener);
             return connections;
         } catch (TlsException e) {
-            throw Reason.CONFIGURATION.because( String.valueOf(e.getMessage()), e);
+            throw Reason.CONFIGURATION.because(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -337,8 +335,7 @@ public final class Node implements AutoCloseable {
             @Nullable TlsConnections tls,
             @Nullable AuditLog audit,
             Metrics metrics,
-            Executor scrapes)
-             {
+            Executor scrapes) {
         try {
             return HttpServer.start(scheduler, config, threads, tls, audit, metrics, scrapes);
         } catch (RuntimeException e) {
@@ -346,18 +343,18 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void listenForProbes(HttpServer http, IoThreads threads)  {
+    private void listenForProbes(HttpServer http, IoThreads threads) {
         NodeConfig.Address address = config.http().probeListen();
         try {
             if (address != null) {
                 opened(http.listenForProbes(threads, address));
             }
         } catch (IOException | RuntimeException e) {
-            throw Reason.ADDRESS.because( "cannot listen on http.probe_listen, " + address + ": " + e.getMessage(), e);
+            throw Reason.ADDRESS.because("cannot listen on http.probe_listen, " + address + ": " + e.getMessage(), e);
         }
     }
 
-    private Store openStore(Path path)  {
+    private Store openStore(Path path) {
         NodeConfig.Storage storage = config.storage();
         try {
             return Store.open(
@@ -369,12 +366,12 @@ public final class Node implements AutoCloseable {
                             storage.writeBufferBytes(),
                             OpenFiles.ofProcess().forStore()));
         } catch (StoreException e) {
-            throw (e instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE).because( String.valueOf(e.getMessage()), e);
+            throw (e instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE)
+                    .because(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private BackupService startBackups(RaftService raft, Store store, DataFolder folder, Metrics metrics)
-             {
+    private BackupService startBackups(RaftService raft, Store store, DataFolder folder, Metrics metrics) {
         try {
             return new BackupService(
                     scheduler,
@@ -386,7 +383,7 @@ public final class Node implements AutoCloseable {
                     raft::damaged,
                     metrics);
         } catch (StoreException e) {
-            throw Reason.STORAGE.because( String.valueOf(e.getMessage()), e);
+            throw Reason.STORAGE.because(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -413,7 +410,9 @@ public final class Node implements AutoCloseable {
                     metrics,
                     clients,
                     tls);
-        } catch (Refusal e) { throw e; } catch (RuntimeException e) {
+        } catch (Refusal e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
             // JRaft throws many kinds of exceptions; each means that its files or its address cannot be used.
             throw Reason.STORAGE.because(
                     "Raft cannot start from " + folder.raft() + ": "
@@ -423,7 +422,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** JRaft opens its log before it listens. It is better to report a taken port before anything has happened. */
-    private void checkRaftAddress()  {
+    private void checkRaftAddress() {
         NodeConfig.Address address = config.raft().listen();
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -441,7 +440,7 @@ public final class Node implements AutoCloseable {
                 ? ""
                 : "; where others reach this machine by an address that it does not have itself, set " + what
                         + ".listen to 0.0.0.0:" + address.port();
-        return Reason.ADDRESS.because( "cannot listen on the " + what + " address " + address + ": " + why + advice, e);
+        return Reason.ADDRESS.because("cannot listen on the " + what + " address " + address + ": " + why + advice, e);
     }
 
     private static boolean isOfThisMachine(InetSocketAddress socket) {

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.Eventually;
@@ -137,7 +137,7 @@ class RepairTest {
         List<Path> newest = new ArrayList<>();
         for (int node = 0; node < TestCluster.MEMBERS; node++) {
             newest.add(cluster.data(node)
-                    .resolve("" + Snapshots.newestIn(cluster.data(node).resolve("raft/snapshot"))));
+                    .resolve("" + DataFiles.newestSnapshot(cluster.data(node).resolve("raft/snapshot"))));
         }
         return newest;
     }
@@ -411,9 +411,8 @@ class RepairTest {
     }
 
     private void assertRefused(int node, String why) {
-        Refusal refused =
-                (Refusal) assertThrows(IllegalStateException.class, () -> cluster.start(node))
-                        .getCause();
+        Refusal refused = (Refusal) assertThrows(IllegalStateException.class, () -> cluster.start(node))
+                .getCause();
         assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
         assertTrue(refused.getMessage().contains(why), refused::getMessage);
     }

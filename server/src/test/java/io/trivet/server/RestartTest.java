@@ -150,8 +150,7 @@ class RestartTest {
     @Test
     void when_folderIsInUse_then_secondNodeIsRefused() throws Exception {
         try (TestNode node = new TestNode(folder)) {
-            Refusal refused =
-                    assertThrows(Refusal.class, () -> Node.start(node.config(), (m, c) -> {}));
+            Refusal refused = assertThrows(Refusal.class, () -> Node.start(node.config(), (m, c) -> {}));
             assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
             assertTrue(refused.getMessage().contains("in use"), refused.getMessage());
         }
@@ -289,13 +288,11 @@ class RestartTest {
             TestNode second = new TestNode(folder.resolve("b"));
             second.close();
             Refusal http = assertThrows(
-                    Refusal.class,
-                    () -> new TestNode(folder.resolve("c"), "members[0].http=127.0.0.1:" + node.port()));
+                    Refusal.class, () -> new TestNode(folder.resolve("c"), "members[0].http=127.0.0.1:" + node.port()));
             assertEquals(ExitCode.ADDRESS, http.exitCode());
             assertTrue(http.getMessage().contains("http address 127.0.0.1:" + node.port()), http.getMessage());
             Refusal raft = assertThrows(
-                    Refusal.class,
-                    () -> new TestNode(folder.resolve("d"), "members[0].raft=127.0.0.1:" + port));
+                    Refusal.class, () -> new TestNode(folder.resolve("d"), "members[0].raft=127.0.0.1:" + port));
             assertEquals(ExitCode.ADDRESS, raft.exitCode());
             assertTrue(raft.getMessage().contains("raft address 127.0.0.1:" + port), raft.getMessage());
         }

@@ -222,8 +222,7 @@ class TokenTest {
     @Test
     void when_theRootTokenCannotBeRead_then_theNodeDoesNotStart() {
         Path file = folder.resolve("missing");
-        Refusal refusal =
-                assertThrows(Refusal.class, () -> new TestNode(folder, "auth.root_token_file=" + file));
+        Refusal refusal = assertThrows(Refusal.class, () -> new TestNode(folder, "auth.root_token_file=" + file));
         assertEquals(ExitCode.CONFIGURATION, refusal.exitCode());
         assertTrue(refusal.getMessage()
                 .endsWith("cannot read the root token in " + file + ": there is no such file or folder"));

@@ -2,6 +2,7 @@ package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.log.DamagedLogException;
@@ -30,8 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class StoppedNode implements Source {
     private static final Logger LOG = LoggerFactory.getLogger(StoppedNode.class);
     static final StoreOptions STORE = new StoreOptions(64 << 20, 1 << 20, 32 << 20);
-
-    private static final String STORE_NAME = "store";
 
     private final Path dataDir;
     private final Path work;
@@ -115,14 +114,12 @@ public final class StoppedNode implements Source {
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(Kind.DISK, "cannot copy " + dataDir + " to " + work + ": " + reason(e), e);
         }
-        try (Store store =
-                Store.open(work.resolve(STORE_NAME), folder.identity().clusterId(), STORE)) {
-            Path log = folder.raft().resolve("log");
-            Path snapshots = folder.raft().resolve("snapshot");
+        try (Store store = Store.open(DataFiles.store(work), folder.identity().clusterId(), STORE)) {
+
             if (salvages) {
-                OfflineLog.salvage(log, snapshots, store);
+                OfflineLog.salvage(folder.raft(), store);
             } else {
-                OfflineLog.replay(log, snapshots, store);
+                OfflineLog.replay(folder.raft(), store);
             }
             return use.apply(store);
         } catch (DamagedLogException e) {
@@ -140,9 +137,8 @@ public final class StoppedNode implements Source {
         Disk.deleteTree(work);
         Disk.makeFolders(work);
         for (Path path : Disk.list(folder.root())) {
-            String name = path.getFileName().toString();
-            if (name.equals(STORE_NAME) || name.startsWith(STORE_NAME + ".")) {
-                ImmutableFiles.copyDatabase(path, work.resolve(name));
+            if (DataFiles.isOfStore(path)) {
+                ImmutableFiles.copyDatabase(path, work.resolve(path.getFileName()));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
@@ -155,7 +156,7 @@ final class DebugCommand implements Callable<Integer> {
 
     /** Those of the process that has the data folder open; this machine may run other nodes. */
     private static byte[] threads(NodeConfig config) throws IOException, InterruptedException {
-        Path lock = config.dataDir().resolve("LOCK");
+        Path lock = DataFiles.lock(config.dataDir());
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             if (hasOpen(process, lock)) {
                 String jcmd =

@@ -236,8 +236,7 @@ class RestoreTest {
     void when_nodeRuns_then_itsFolderIsNotMovedAside() throws Exception {
         NodeConfig config = config(1);
         try (DataFolder running = DataFolder.open(config)) {
-            Refusal refused =
-                    assertThrows(Refusal.class, () -> restore(config, true, step -> {}));
+            Refusal refused = assertThrows(Refusal.class, () -> restore(config, true, step -> {}));
             assertTrue(String.valueOf(refused.getMessage()).contains("in use"), refused.getMessage());
             assertTrue(Files.exists(running.root().resolve("node.json")));
         }

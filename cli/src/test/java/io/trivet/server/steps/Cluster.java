@@ -10,7 +10,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.Main;
 import io.trivet.server.client.CheckedMember;
-import io.trivet.server.raft.storage.Snapshots;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.testing.Eventually;
 import java.io.PrintWriter;
@@ -190,7 +190,7 @@ final class Cluster {
     }
 
     long snapshotIndex(Member member) throws Exception {
-        return FileSteps.unseen(() -> Snapshots.newestIn(member.data().resolve("raft/snapshot")));
+        return FileSteps.unseen(() -> DataFiles.newestSnapshot(member.data().resolve("raft/snapshot")));
     }
 
     /** The member must have been started with {@link Scenario#SNAPSHOTS}. */

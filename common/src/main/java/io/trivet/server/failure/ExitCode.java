@@ -37,8 +37,6 @@ public enum ExitCode {
         this.code = code;
     }
 
-
-
     /** The exit code as a number. */
     public int code() {
         return code;

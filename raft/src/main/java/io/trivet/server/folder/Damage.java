@@ -72,8 +72,16 @@ public record Damage(Kind kind, String detail, Instant found) {
             return new Damage(
                     Kind.valueOf(FormationJson.text(json, "damage").toUpperCase(Locale.ROOT)),
                     FormationJson.text(json, "detail"),
-                    Instant.parse(FormationJson.text(json, "found")));
-        } catch (IllegalArgumentException | DateTimeParseException e) {
+                    time(json, "found"));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    static Instant time(JsonNode json, String field) throws IOException {
+        try {
+            return Instant.parse(FormationJson.text(json, field));
+        } catch (DateTimeParseException e) {
             throw new IOException(e.getMessage(), e);
         }
     }

@@ -8,7 +8,6 @@ import io.trivet.server.folder.Damage.Kind;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -17,25 +16,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code raft/damaged}, which says what is wrong with a node's data, so that its next start repairs that. Thread-safe; all methods
- * wait for the disk.
+ * The file {@code raft/damaged}, which says what is wrong with a node's data, so that its next start repairs that. On a full disk the note
+ * is the name of an empty file. Thread-safe; all methods wait for the disk.
  */
 public final class DamageNote {
     private static final Logger LOG = LoggerFactory.getLogger(DamageNote.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-
     private static final String LAST_INDEX = "last_index";
 
+    /**
+     * @param damages the first of each kind, in the order in which they were found
+     * @param lastIndex that of the log when its damage was found; 0 if none is noted, and the highest if that is not known
+     */
+    public record Content(List<Damage> damages, long lastIndex) {}
+
+    private final Path raft;
     private final Path file;
     private volatile LongSupplier lastIndex = () -> 0;
 
     DamageNote(Path raft) {
-        this.file = raft.resolve("damaged");
+        this.raft = raft;
+        this.file = DataFiles.damage(raft);
     }
 
     /** @param log its last index is noted with its damage, which may later look like a write that a crash has torn */
@@ -48,88 +53,57 @@ public final class DamageNote {
         return Files.exists(file) || Stream.of(Kind.values()).map(this::name).anyMatch(Files::exists);
     }
 
-    /**
-     * The first damage of each kind, in the order in which it was found. A note that is damaged itself counts as the worst.
-     *
-     * @throws UncheckedIOException when it cannot be read for another reason
-     */
-    public synchronized List<Damage> read() {
-        List<Damage> noted = new ArrayList<>();
-        try {
-            for (JsonNode damage : readFile()) {
-                noted.add(Damage.read(damage));
+    /** A note that is corrupt itself counts as the worst. */
+    public synchronized Content read() throws IOException {
+        SmallFile<Content> note = SmallFile.read(file, DamageNote::decode);
+        Content content = note.orElse(note.corruption() == null ? new Content(List.of(), 0) : worst());
+        List<Damage> damages = new ArrayList<>(content.damages());
+        long last = content.lastIndex();
+        for (Kind kind : Kind.values()) {
+            if (Shortage.outlast(() -> Disk.exists(name(kind)))) {
+                damages.add(at(name(kind), kind, "it found damage (" + kind.apiName() + ") while its disk was full"));
+                last = kind == Kind.LOG ? Long.MAX_VALUE : last;
             }
-        } catch (IOException e) {
-            LOG.debug("cannot read {}", file, e);
-            String detail = "the note " + file + " cannot be read";
-            noted = new ArrayList<>(List.of(at(file, Kind.FORGOTTEN, detail), at(file, Kind.OUTVOTED, detail)));
         }
-        noted.addAll(named());
-        return noted;
+        return new Content(damages, last);
+    }
+
+    private Content worst() {
+        String detail = "the note " + file + " cannot be read";
+        return new Content(List.of(at(file, Kind.FORGOTTEN, detail), at(file, Kind.OUTVOTED, detail)), Long.MAX_VALUE);
     }
 
     private static Damage at(Path file, Kind kind, String detail) {
         return new Damage(kind, detail, Instant.ofEpochMilli(file.toFile().lastModified()));
     }
 
-    private ArrayNode readFile() throws IOException {
-        byte[] bytes = readBytes();
-        if (bytes == null) {
-            return JSON.createArrayNode();
-        } else if (JSON.readTree(bytes) instanceof ArrayNode noted && !noted.isEmpty()) {
-            return noted;
+    private static Content decode(byte[] bytes) throws IOException {
+        if (!(JSON.readTree(bytes) instanceof ArrayNode noted) || noted.isEmpty()) {
+            throw new IOException("it names no damage");
         }
-        throw new IOException("it names no damage");
+        List<Damage> damages = new ArrayList<>();
+        long last = 0;
+        for (JsonNode damage : noted) {
+            damages.add(Damage.read(damage));
+            last = Math.max(last, damage.path(LAST_INDEX).asLong());
+        }
+        return new Content(damages, last);
     }
 
-    /** Only a failure that proves corruption is a checked one. */
-    private byte @Nullable [] readBytes() throws IOException {
-        try {
-            return SmallFile.read(file);
-        } catch (IOException e) {
-            if (Disk.isUnreadable(e)) {
-                throw e;
+    private static byte[] encode(List<Damage> damages, long last) throws IOException {
+        ArrayNode json = JSON.createArrayNode();
+        for (Damage damage : damages) {
+            ObjectNode written = json.addObject();
+            damage.write(written);
+            if (damage.kind() == Kind.LOG && last > 0) {
+                written.put(LAST_INDEX, last);
             }
-            throw unread(file, e);
         }
+        return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json);
     }
 
-    private static boolean exists(Path path) {
-        try {
-            return Shortage.outlast(() -> Disk.exists(path));
-        } catch (IOException e) {
-            throw unread(path, e);
-        }
-    }
-
-    private static UncheckedIOException unread(Path path, IOException e) {
-        return new UncheckedIOException("cannot read " + path + ": " + Disk.reason(e), e);
-    }
-
-    /** An empty file needs no space, so its name is the note on a full disk. */
     private Path name(Kind kind) {
-        return file.resolveSibling(file.getFileName() + "-" + kind.apiName());
-    }
-
-    private List<Damage> named() {
-        return Stream.of(Kind.values())
-                .filter(kind -> exists(name(kind)))
-                .map(kind -> at(name(kind), kind, "it found damage (" + kind.apiName() + ") while its disk was full"))
-                .toList();
-    }
-
-    /** The last index that the log had when its damage was found; 0 if none is noted, and the highest if that is not known. */
-    public synchronized long lastIndex() {
-        try {
-            return exists(name(Kind.LOG))
-                    ? Long.MAX_VALUE
-                    : readFile().findValues(LAST_INDEX).stream()
-                            .mapToLong(JsonNode::asLong)
-                            .max()
-                            .orElse(0);
-        } catch (IOException e) {
-            return Long.MAX_VALUE;
-        }
+        return DataFiles.damage(raft, kind.apiName());
     }
 
     /**
@@ -143,22 +117,11 @@ public final class DamageNote {
 
     private synchronized boolean add(Damage damage, long last) {
         try {
-            Disk.makeFolders(Disk.parent(file));
-            try {
-                if (read().stream().anyMatch(earlier -> earlier.kind() == damage.kind())) {
-                    return true;
-                }
-                ArrayNode json = readFile();
-                ObjectNode added = json.addObject();
-                damage.write(added);
-                if (last > 0) {
-                    added.put(LAST_INDEX, last);
-                }
-                Disk.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
-            } catch (IOException | UncheckedIOException e) {
+            Disk.makeFolders(raft);
+            if (!addToFile(damage, last)) {
                 Disk.createFile(name(damage.kind()), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                         .close();
-                Disk.sync(Disk.parent(file));
+                Disk.sync(raft);
             }
             return true;
         } catch (IOException e) {
@@ -167,14 +130,34 @@ public final class DamageNote {
         }
     }
 
+    /** False when the file cannot be written, or is corrupt: it must go on counting as the worst. */
+    private boolean addToFile(Damage damage, long last) {
+        try {
+            if (read().damages().stream().anyMatch(earlier -> earlier.kind() == damage.kind())) {
+                return true;
+            }
+            SmallFile<Content> note = SmallFile.read(file, DamageNote::decode);
+            if (note.corruption() != null) {
+                return false;
+            }
+            Content before = note.orElse(new Content(List.of(), 0));
+            List<Damage> all =
+                    Stream.concat(before.damages().stream(), Stream.of(damage)).toList();
+            Disk.replace(file, encode(all, Math.max(before.lastIndex(), last)));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Deletes the note, unless damage was added since it was {@link #read}. */
     public synchronized void delete(List<Damage> expected) throws IOException {
-        if (!expected.isEmpty() && read().equals(expected)) {
+        if (!expected.isEmpty() && read().damages().equals(expected)) {
             Files.deleteIfExists(file);
             for (Kind kind : Kind.values()) {
                 Files.deleteIfExists(name(kind));
             }
-            Disk.sync(Disk.parent(file));
+            Disk.sync(raft);
         }
     }
 }

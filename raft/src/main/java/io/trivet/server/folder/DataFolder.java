@@ -14,32 +14,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder that holds everything of one node, locked against a second process:
- *
- * <pre>
- * node.json   which node the folder belongs to: {@link NodeIdentity}
- * node.json.copy   the same again
- * LOCK        held while a process uses the folder
- * store/      the state machine's RocksDB
- * raft/       log/ meta/ snapshot/
- * backup/     the checkpoint of a backup that is being made
- * repair.part/, aside-TIME/   see {@link RepairFolder}
- * </pre>
+ * The directory that holds everything of one node, locked against a second process. {@link DataFiles} lists its files.
  *
  * <p>Used by one thread at a time; any may read its {@link #identity}, and {@link #update} it.
  */
 public final class DataFolder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
-
-    static final String IDENTITY = "node.json";
-    static final String LOCK = "LOCK";
 
     private final Path root;
     private final @Nullable FileChannel lockFile;
@@ -49,7 +35,7 @@ public final class DataFolder implements AutoCloseable {
     private DataFolder(Path root, @Nullable FileChannel lockFile, NodeIdentity identity) {
         this.root = root;
         this.lockFile = lockFile;
-        this.damage = new DamageNote(root.resolve("raft"));
+        this.damage = new DamageNote(DataFiles.raft(root));
         this.identity = identity;
     }
 
@@ -60,7 +46,7 @@ public final class DataFolder implements AutoCloseable {
      * @throws Refusal when it is in use, belongs to another node or cluster, was written by a newer
      *     version, was left by an interrupted restore, or belongs to a member that was removed
      */
-    public static DataFolder open(NodeConfig config)  {
+    public static DataFolder open(NodeConfig config) {
         return locked(config, folder -> {
             if (folder.isUnused()) {
                 requireNoRestore(folder.root);
@@ -69,7 +55,7 @@ public final class DataFolder implements AutoCloseable {
             RestoreMarker.delete(folder.root);
             folder.checkState();
             folder.checkOrigin(config);
-            DownloadFolder.deleteIfDiskIsFull(folder.raft().resolve("snapshot"));
+            DownloadFolder.deleteIfDiskIsFull(DataFiles.snapshots(folder.raft()));
             folder.closeToOthers();
             folder.addCopy();
         });
@@ -78,18 +64,19 @@ public final class DataFolder implements AutoCloseable {
     private static void requireNoRestore(Path root) throws IOException {
         Path marker = RestoreMarker.find(root);
         if (marker != null) {
-            throw Reason.WRONG_RESTORE.because(interrupted(root).getMessage() + ", or delete " + marker + " to start without data");
+            throw Reason.WRONG_RESTORE.because(
+                    interrupted(root).getMessage() + ", or delete " + marker + " to start without data");
         }
     }
 
     /** Earlier releases write neither a checksum nor a copy. A node starts without them on a full disk. */
     private void addCopy() {
         try {
-            if (identityDamage() == null && !IdentityFile.hasCopy(root.resolve(IDENTITY))) {
+            if (identityDamage() == null && !IdentityFile.hasCopy(root)) {
                 update(identity);
             }
         } catch (IOException e) {
-            LOG.warn("cannot make a copy of {}: {}", root.resolve(IDENTITY), Disk.reason(e));
+            LOG.warn("cannot make a copy of {}: {}", DataFiles.identity(root), Disk.reason(e));
         }
     }
 
@@ -99,7 +86,7 @@ public final class DataFolder implements AutoCloseable {
      *
      * @throws Refusal when it holds anything except the remains of an earlier restore
      */
-    public static DataFolder restore(NodeConfig config)  {
+    public static DataFolder restore(NodeConfig config) {
         return locked(config, folder -> {
             if (folder.isUnused()) {
                 folder.update(NodeIdentity.fresh(config.nodeId(), config.clusterId())
@@ -117,7 +104,7 @@ public final class DataFolder implements AutoCloseable {
      *
      * @throws Refusal when it is in use or no node's folder
      */
-    public static DataFolder stopped(Path root)  {
+    public static DataFolder stopped(Path root) {
         return ofAnybody(root, DataFolder::lock);
     }
 
@@ -127,19 +114,18 @@ public final class DataFolder implements AutoCloseable {
      *
      * @throws Refusal when it is in use or no node's folder
      */
-    public static DataFolder forReading(Path root)  {
+    public static DataFolder forReading(Path root) {
         Path folder = root.toAbsolutePath().normalize();
-        return Files.exists(IdentityFile.copyOf(folder.resolve(IDENTITY)))
+        return Files.exists(DataFiles.identityCopy(folder))
                 ? opened(folder, null, DataFolder::lockForReading, opened -> {})
                 : ofAnybody(root, DataFolder::lockForReading);
     }
 
-    private static DataFolder ofAnybody(Path root, Locking locking)  {
+    private static DataFolder ofAnybody(Path root, Locking locking) {
         Path folder = root.toAbsolutePath().normalize();
-        if (Files.notExists(folder.resolve(IDENTITY))) {
-            throw Reason.UNUSABLE_DIRECTORY.because(
-                    folder + " is no node's data folder: it has no " + IDENTITY
-                            + "; name the right one, or move what is there elsewhere");
+        if (Files.notExists(DataFiles.identity(folder))) {
+            throw Reason.UNUSABLE_DIRECTORY.because(folder + " is no node's data folder: it has no "
+                    + DataFiles.IDENTITY + "; name the right one, or move what is there elsewhere");
         }
         return opened(folder, null, locking, opened -> {});
     }
@@ -152,7 +138,7 @@ public final class DataFolder implements AutoCloseable {
         void accept(DataFolder folder) throws IOException;
     }
 
-    private static DataFolder locked(NodeConfig config, Check check)  {
+    private static DataFolder locked(NodeConfig config, Check check) {
         return opened(
                 config.dataDir().toAbsolutePath().normalize(),
                 NodeIdentity.fresh(config.nodeId(), config.clusterId()),
@@ -161,8 +147,7 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** @param expected the node that the folder must belong to, unless it is unused; null for any node */
-    private static DataFolder opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check)
-             {
+    private static DataFolder opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check) {
         if (Files.isRegularFile(root)) {
             throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data folder");
         }
@@ -172,9 +157,8 @@ public final class DataFolder implements AutoCloseable {
             NodeIdentity found = identity(root, expected);
             if (found == null) {
                 String data = FolderContent.of(root).get(0).getFileName().toString();
-                throw Reason.UNUSABLE_DIRECTORY.because(
-                        "the data folder " + root + " has data, such as " + data
-                                + ", but no node.json that says whose it is; name another with --set data_dir=FOLDER");
+                throw Reason.UNUSABLE_DIRECTORY.because("the data folder " + root + " has data, such as " + data
+                        + ", but no node.json that says whose it is; name another with --set data_dir=FOLDER");
             }
             DataFolder folder = new DataFolder(root, lockFile, found);
             check.accept(folder);
@@ -200,7 +184,12 @@ public final class DataFolder implements AutoCloseable {
 
     /** Reads {@code node.json}, and says what is wrong with it; null when it is sound. */
     public synchronized @Nullable String identityDamage() throws IOException {
-        return IdentityFile.damage(root.resolve(IDENTITY));
+        try {
+            SmallFile<NodeIdentity> file = IdentityFile.read(DataFiles.identity(root));
+            return file.content() == null ? file.problem() : null;
+        } catch (Refusal e) { // it had a known format when it was opened
+            return e.getMessage();
+        }
     }
 
     public Path root() {
@@ -208,31 +197,30 @@ public final class DataFolder implements AutoCloseable {
     }
 
     public Path store() {
-        return root.resolve("store");
+        return DataFiles.store(root);
     }
 
     public Path backup() {
-        return root.resolve("backup");
+        return DataFiles.backup(root);
     }
 
     public Path raft() {
-        return root.resolve("raft");
+        return DataFiles.raft(root);
     }
 
     private static FileChannel lock(Path root) throws IOException {
         Disk.makeFolders(root);
-        FileChannel file = Disk.createFile(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel file = Disk.createFile(DataFiles.lock(root), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         return locked(root, file, false);
     }
 
     /** A process that runs the node holds the lock exclusively. If there is no lock file, no process holds it. */
     private static @Nullable FileChannel lockForReading(Path root) throws IOException {
-        Path file = root.resolve(LOCK);
+        Path file = DataFiles.lock(root);
         return Files.exists(file) ? locked(root, FileChannel.open(file, StandardOpenOption.READ), true) : null;
     }
 
-    private static FileChannel locked(Path root, FileChannel file, boolean shared)
-            throws IOException {
+    private static FileChannel locked(Path root, FileChannel file, boolean shared) throws IOException {
         FileLock lock;
         try {
             lock = file.tryLock(0, Long.MAX_VALUE, shared);
@@ -247,26 +235,23 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** The identity in node.json; the expected one if the folder is unused; null if there are data but no identity. */
-    private static @Nullable NodeIdentity identity(Path root, @Nullable NodeIdentity expected)
-            throws IOException {
-        Path file = root.resolve(IDENTITY);
+    private static @Nullable NodeIdentity identity(Path root, @Nullable NodeIdentity expected) throws IOException {
+        Path file = DataFiles.identity(root);
         if (FolderContent.isHalfMoved(root)) {
             throw interrupted(root);
         }
         if (!Disk.exists(file) && isUnused(root)) {
             return expected;
         }
-        Path copy = IdentityFile.copyOf(file);
-        boolean takesCopy = IdentityFile.damage(file) != null && IdentityFile.damage(copy) == null;
-        if (!takesCopy && !Disk.exists(file)) {
-            return null;
-        }
-        NodeIdentity identity = IdentityFile.read(takesCopy ? copy : file);
-        if (expected != null && !identity.clusterId().equals(expected.clusterId())) {
-            throw Reason.OTHER_NODE.because("the data folder " + root + " belongs to cluster " + identity.clusterId() + ", not "
-                            + expected.clusterId());
-        } else if (expected != null && !identity.nodeId().equals(expected.nodeId())) {
-            throw Reason.OTHER_NODE.because("the data folder " + root + " belongs to node " + identity.nodeId() + ", not " + expected.nodeId());
+        NodeIdentity identity = IdentityFile.readEither(root);
+        if (identity == null || expected == null) {
+            return identity;
+        } else if (!identity.clusterId().equals(expected.clusterId())) {
+            throw Reason.OTHER_NODE.because("the data folder " + root + " belongs to cluster " + identity.clusterId()
+                    + ", not " + expected.clusterId());
+        } else if (!identity.nodeId().equals(expected.nodeId())) {
+            throw Reason.OTHER_NODE.because(
+                    "the data folder " + root + " belongs to node " + identity.nodeId() + ", not " + expected.nodeId());
         }
         return identity;
     }
@@ -277,7 +262,7 @@ public final class DataFolder implements AutoCloseable {
 
     /** Whether a directory has a node, or other data. */
     public static boolean isUsed(Path root) throws IOException {
-        return Disk.exists(root) && (!isUnused(root) || Disk.exists(root.resolve(IDENTITY)));
+        return Disk.exists(root) && (!isUnused(root) || Disk.exists(DataFiles.identity(root)));
     }
 
     /**
@@ -285,13 +270,12 @@ public final class DataFolder implements AutoCloseable {
      * leaves when it deletes a node's files.
      */
     private static boolean isUnused(Path root) throws IOException {
-        return FolderContent.of(root).stream()
-                .map(path -> path.getFileName().toString())
-                .allMatch(List.of(IDENTITY, IDENTITY + ".new", IDENTITY + ".copy", IDENTITY + ".copy.new")::contains);
+        return FolderContent.of(root).stream().allMatch(DataFiles::isOfIdentity);
     }
 
     private static Refusal interrupted(Path root) {
-        return Reason.WRONG_RESTORE.because("the restore into the data folder " + root + " was interrupted; run bin/restore again");
+        return Reason.WRONG_RESTORE.because(
+                "the restore into the data folder " + root + " was interrupted; run bin/restore again");
     }
 
     /**
@@ -304,7 +288,7 @@ public final class DataFolder implements AutoCloseable {
             for (Path path : FolderContent.of(root)) {
                 Disk.makePrivate(path);
             }
-            Disk.close(root.resolve(LOCK));
+            Disk.close(DataFiles.lock(root));
             if (!permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
                 Disk.close(root);
             }
@@ -324,7 +308,7 @@ public final class DataFolder implements AutoCloseable {
     /** Deletes everything that belongs to the node, except its {@link #identity}. */
     public void clear() throws IOException {
         for (Path path : FolderContent.of(root)) {
-            if (!path.getFileName().toString().equals(IDENTITY)) {
+            if (!path.equals(DataFiles.identity(root))) {
                 Disk.deleteTree(path);
             }
         }
@@ -335,7 +319,7 @@ public final class DataFolder implements AutoCloseable {
      *
      * @return the new place; null when there was nothing to finish
      */
-    public static @Nullable Path finishMoveAside(Path root)  {
+    public static @Nullable Path finishMoveAside(Path root) {
         if (!FolderContent.isHalfMoved(root)) {
             return null;
         }
@@ -350,7 +334,7 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    private void checkState()  {
+    private void checkState() {
         if (identity.state() == State.RESTORING) {
             throw interrupted(root);
         } else if (identity.state() == State.DIVERGED) {
@@ -359,9 +343,9 @@ public final class DataFolder implements AutoCloseable {
             identity = identity.with(State.LEFT_OUT, identity.origin());
         } else if (identity.state() == State.REMOVED) {
             throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
-                            + "; to bring the node back, move the data directory "
-                            + root + " away, and run:"
-                            + " bin/trivet member add");
+                    + "; to bring the node back, move the data directory "
+                    + root + " away, and run:"
+                    + " bin/trivet member add");
         }
     }
 
@@ -372,9 +356,10 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** Applies only to a folder that no node has run on yet; after that the members are those in the Raft log. */
-    private void checkOrigin(NodeConfig config)  {
+    private void checkOrigin(NodeConfig config) {
         if (identity.state() == State.NEW && !Origin.fits(identity.origin(), config.members())) {
-            throw Reason.WRONG_RESTORE.because("the data folder " + root + " was restored for other members, or other Raft addresses, than the"
+            throw Reason.WRONG_RESTORE.because(
+                    "the data folder " + root + " was restored for other members, or other Raft addresses, than the"
                             + " configuration lists; restore it again with this configuration and --move-aside");
         }
     }
@@ -384,8 +369,8 @@ public final class DataFolder implements AutoCloseable {
      * earlier one, the log was lost, and the node might contradict votes and acknowledgements that it has forgotten.
      */
     public boolean hasLostLog() throws IOException {
-        Path log = raft().resolve("log");
-        boolean voted = Disk.exists(raft().resolve("meta").resolve("raft_meta"));
+        Path log = DataFiles.log(raft());
+        boolean voted = Disk.exists(DataFiles.vote(raft()));
         boolean begun = Disk.exists(store()) || identity.state() == State.MEMBER;
         return (begun && !Disk.exists(log)) || (voted && !SegmentedLog.exists(log));
     }
@@ -395,7 +380,7 @@ public final class DataFolder implements AutoCloseable {
      *
      * @throws Refusal when the node {@link #hasLostLog}
      */
-    public void prepareRaft()  {
+    public void prepareRaft() {
         try {
             makeRaftFolders();
         } catch (IOException e) {
@@ -405,14 +390,14 @@ public final class DataFolder implements AutoCloseable {
 
     private void makeRaftFolders() throws IOException {
         if (hasLostLog()) {
-            throw Reason.LOST_LOG.because("the data folder " + root + " has lost its raft log, and with it what it has acknowledged; it must not"
-                            + " take part again");
+            throw Reason.LOST_LOG.because("the data folder " + root
+                    + " has lost its raft log, and with it what it has acknowledged; it must not" + " take part again");
         }
         // JRaft creates missing folders, but does not sync the one that contains them. Its vote and its snapshots could
         // then be lost with their folders. It also relies on what it finds in them, which a kill may have kept from
         // being synced.
-        for (String part : List.of("log", "meta", "snapshot")) {
-            Disk.sync(Files.createDirectories(raft().resolve(part)));
+        for (Path directory : DataFiles.directories(raft())) {
+            Disk.sync(Files.createDirectories(directory));
         }
         Disk.sync(raft());
         Disk.sync(root);
@@ -424,7 +409,7 @@ public final class DataFolder implements AutoCloseable {
      * @throws IOException when it cannot be written; the folder then keeps the old one
      */
     public synchronized void update(NodeIdentity changed) throws IOException {
-        IdentityFile.writeBoth(root.resolve(IDENTITY), changed);
+        IdentityFile.writeBoth(root, changed);
         identity = changed;
     }
 
@@ -443,7 +428,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
-    public Refusal divergence() { return Reason.DIVERGED.because(identity.nodeId()
+    public Refusal divergence() {
+        return Reason.DIVERGED.because(identity.nodeId()
                 + " has writes that the cluster has lost, as when another member's data directory is put"
                 + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
                 + " --data-dir " + root
@@ -453,8 +439,10 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** @param what could not be done, as the first half of a sentence */
-private static Refusal failure(String what, IOException cause) {
- return (Disk.hasFailed(cause) ? Reason.STORAGE : Reason.UNUSABLE_DIRECTORY).because(what + ": " + Disk.reason(cause), cause); }
+    private static Refusal failure(String what, IOException cause) {
+        return (Disk.hasFailed(cause) ? Reason.STORAGE : Reason.UNUSABLE_DIRECTORY)
+                .because(what + ": " + Disk.reason(cause), cause);
+    }
 
     private static void closeQuietly(@Nullable FileChannel file) {
         if (file != null) {

@@ -16,14 +16,9 @@ public final class DownloadFolder {
 
     private DownloadFolder() {}
 
-    /** @param snapshots a node's {@code raft/snapshot} */
-    public static Path in(Path snapshots) {
-        return snapshots.resolve("received");
-    }
-
     /** Deletes the folder if the node could not start beside it. A crash may leave any of its files: each counts alone. */
     static void deleteIfDiskIsFull(Path snapshots) throws IOException {
-        Path folder = in(snapshots);
+        Path folder = DataFiles.download(snapshots);
         if (Files.exists(folder) && (folder.toFile().getUsableSpace() < START_BYTES || lacksInodes(folder))) {
             LOG.warn(
                     "the disk is full: this node deletes what has arrived of the leader's snapshot, so that it can start");

@@ -16,9 +16,6 @@ import java.util.Locale;
  * contains more than the node's files, and cannot be renamed.
  */
 public final class FolderContent {
-    private static final String ASIDE = "aside-";
-    /** Receives the files while they are being moved. */
-    private static final String PART = "aside.part";
 
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -30,17 +27,16 @@ public final class FolderContent {
      * systems and desktops, such as {@code .snapshot} and {@code .DS_Store}, and what was moved aside.
      */
     public static List<Path> of(Path root) throws IOException {
-        return Disk.list(root).stream()
-                .filter(path -> isOfNode(path.getFileName().toString()))
-                .toList();
+        return Disk.list(root).stream().filter(path -> isOfNode(root, path)).toList();
     }
 
-    private static boolean isOfNode(String name) {
-        return !name.equals(DataFolder.LOCK)
+    private static boolean isOfNode(Path root, Path path) {
+        String name = path.getFileName().toString();
+        return !path.equals(DataFiles.lock(root))
                 && !name.equals("lost+found")
                 && !name.startsWith(".")
-                && !name.startsWith(ASIDE)
-                && !name.equals(PART);
+                && !name.startsWith(DataFiles.ASIDE)
+                && !path.equals(DataFiles.partialAside(root));
     }
 
     /**
@@ -50,7 +46,7 @@ public final class FolderContent {
      * @return the new place, on disk when this returns
      */
     static Path moveAside(Path root) throws IOException {
-        Path beside = free(Disk.parent(root), root.getFileName() + "." + ASIDE);
+        Path beside = free(Disk.parent(root), root.getFileName() + "." + DataFiles.ASIDE);
         if (Files.isSymbolicLink(root) || !isRenamed(root, beside)) {
             return moveInside(root);
         }
@@ -60,7 +56,7 @@ public final class FolderContent {
 
     private static boolean isRenamed(Path from, Path to) {
         try {
-            RestoreMarker.create(RestoreMarker.beside(from));
+            RestoreMarker.create(DataFiles.restoreMarkerBeside(from));
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
             return true;
         } catch (IOException e) {
@@ -70,7 +66,7 @@ public final class FolderContent {
 
     /** Whether a crash has interrupted {@link #moveInside}. */
     static boolean isHalfMoved(Path root) {
-        return Files.exists(root.resolve(PART).resolve(DataFolder.IDENTITY));
+        return Files.exists(DataFiles.identity(DataFiles.partialAside(root)));
     }
 
     /**
@@ -78,10 +74,10 @@ public final class FolderContent {
      * {@link #isHalfMoved} is true until everything is moved.
      */
     static Path moveInside(Path root) throws IOException {
-        Path part = root.resolve(PART);
-        RestoreMarker.create(RestoreMarker.inside(root));
+        Path part = DataFiles.partialAside(root);
+        RestoreMarker.create(DataFiles.restoreMarkerInside(root));
         Disk.makeFolders(part);
-        Path identity = root.resolve(DataFolder.IDENTITY);
+        Path identity = DataFiles.identity(root);
         if (Files.exists(identity)) {
             move(identity, part);
         }
@@ -95,11 +91,11 @@ public final class FolderContent {
 
     /** A free name for a directory within a data directory that has what was moved aside. */
     static Path freeAside(Path root) {
-        return free(root, ASIDE);
+        return free(root, DataFiles.ASIDE);
     }
 
     static boolean isAside(Path root, Path path) {
-        return root.equals(path.getParent()) && path.getFileName().toString().startsWith(ASIDE);
+        return root.equals(path.getParent()) && path.getFileName().toString().startsWith(DataFiles.ASIDE);
     }
 
     private static void move(Path path, Path folder) throws IOException {

@@ -7,10 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.statemachine.disk.Disk;
-import io.trivet.statemachine.disk.UncachedStream;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
@@ -33,48 +31,45 @@ final class IdentityFile {
     private static final Set<String> WITHOUT_CHECKSUM =
             Set.of("format", "node_id", "cluster_id", "instance", "origin", "state", "formation");
 
-    private static final String ADVICE = "; replace the node (docs/members.md)";
-
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private IdentityFile() {}
 
-    /** A second copy of the file, from which a repair takes it. */
-    static Path copyOf(Path file) {
-        return file.resolveSibling(file.getFileName() + ".copy");
-    }
-
     /** As {@link #write}, and then the copy. That is never older than the file; after a crash, or on a full disk, there may be none. */
-    static void writeBoth(Path file, NodeIdentity identity) throws IOException {
-        if (Files.deleteIfExists(copyOf(file))) {
-            Disk.sync(Disk.parent(file));
+    static void writeBoth(Path root, NodeIdentity identity) throws IOException {
+        Path copy = DataFiles.identityCopy(root);
+        if (Files.deleteIfExists(copy)) {
+            Disk.sync(root);
         }
-        write(file, identity);
+        write(DataFiles.identity(root), identity);
         try {
-            write(copyOf(file), identity);
+            write(copy, identity);
         } catch (IOException e) {
-            LOG.warn("cannot write {}: {}", copyOf(file), Disk.reason(e));
+            LOG.warn("cannot write {}: {}", copy, Disk.reason(e));
         }
     }
 
     /** Whether the file has a checksum, and its copy is the same. */
-    static boolean hasCopy(Path file) throws IOException {
-        return Disk.exists(copyOf(file)) && Files.mismatch(file, copyOf(file)) < 0;
+    static boolean hasCopy(Path root) throws IOException {
+        Path copy = DataFiles.identityCopy(root);
+        return Disk.exists(copy) && Files.mismatch(DataFiles.identity(root), copy) < 0;
     }
 
-    /** What is wrong with the file; null when it is sound, or of another format. */
-    static @Nullable String damage(Path file) throws IOException {
-        try {
-            read(file);
-            return null;
-        } catch (Refusal e) {
-            return e.getCause() == null ? null : String.valueOf(e.getMessage()).replace(ADVICE, "");
-        } catch (IOException e) {
-            if (e instanceof NoSuchFileException || Disk.isUnreadable(e)) {
-                return "the file " + file + " cannot be read: " + Disk.reason(e);
-            }
-            throw e;
+    /**
+     * The content of the file, or else of its copy; null when the file is missing, and no intact copy exists.
+     *
+     * @throws Refusal when neither can be used
+     */
+    static @Nullable NodeIdentity readEither(Path root) throws IOException {
+        SmallFile<NodeIdentity> file = read(DataFiles.identity(root));
+        NodeIdentity identity = file.content() != null
+                ? file.content()
+                : read(DataFiles.identityCopy(root)).content();
+        if (identity == null && file.corruption() != null) {
+            throw (file.isUnreadable() ? Reason.STORAGE : Reason.CORRUPT_IDENTITY)
+                    .because(file.problem() + "; replace the node (docs/members.md)");
         }
+        return identity;
     }
 
     /** On disk when this returns. After a failure the file is as before. */
@@ -84,34 +79,30 @@ final class IdentityFile {
         Disk.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
     }
 
-    /**
-     * @throws IOException when the file cannot be read
-     * @throws Refusal when it is damaged, or of another format
-     */
-    static NodeIdentity read(Path file) throws IOException {
-        byte[] bytes = UncachedStream.readAll(file);
-        try {
-            JsonNode json = JSON.readTree(bytes);
-            if (!json.isObject()) {
+    /** @throws Refusal when it is of another format */
+    static SmallFile<NodeIdentity> read(Path file) throws IOException {
+        return SmallFile.read(file, bytes -> {
+            if (!(parse(bytes) instanceof ObjectNode json)) {
                 throw new IOException("it is empty, or not JSON");
             }
-            if (json instanceof ObjectNode object && object.has(CHECKSUM)) {
-                String expected = object.remove(CHECKSUM).asText();
-                if (!expected.equals(checksum(object))) {
-                    throw new IOException("its checksum differs");
-                }
-                requireFormat(file, json);
-            } else {
-                requireFormat(file, json);
-                if (!json.properties().stream().map(Map.Entry::getKey).allMatch(WITHOUT_CHECKSUM::contains)) {
-                    throw new IOException("it has no checksum");
-                }
+            JsonNode expected = json.remove(CHECKSUM);
+            if (expected != null && !expected.asText().equals(checksum(json))) {
+                throw new IOException("its checksum differs");
+            }
+            requireFormat(file, json);
+            if (expected == null
+                    && !json.properties().stream().map(Map.Entry::getKey).allMatch(WITHOUT_CHECKSUM::contains)) {
+                throw new IOException("it has no checksum");
             }
             return NodeIdentity.decode(bytes);
+        });
+    }
+
+    private static JsonNode parse(byte[] bytes) throws IOException {
+        try {
+            return JSON.readTree(bytes);
         } catch (JacksonException e) {
-            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " is damaged: it is not JSON" + ADVICE, e);
-        } catch (IOException e) {
-            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " is damaged: " + e.getMessage() + ADVICE, e);
+            throw new IOException("it is not JSON", e);
         }
     }
 
@@ -122,11 +113,12 @@ final class IdentityFile {
         return HexFormat.of().toHexDigits((int) sum.getValue());
     }
 
-    private static void requireFormat(Path file, JsonNode json)  {
+    private static void requireFormat(Path file, JsonNode json) {
         int format = json.path("format").asInt(-1);
         String has = "the data folder " + file.getParent() + " has format " + format;
         if (format > NodeIdentity.FORMAT) {
-            throw Reason.OTHER_FORMAT.because(has + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT);
+            throw Reason.OTHER_FORMAT.because(
+                    has + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT);
         } else if (format < 1) {
             throw Reason.CORRUPT_IDENTITY.because("the file " + file + " does not say whose folder this is");
         } else if (format < NodeIdentity.FORMAT) {

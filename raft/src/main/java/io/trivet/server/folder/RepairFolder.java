@@ -27,8 +27,8 @@ public final class RepairFolder {
 
     public RepairFolder(DataFolder folder) {
         this.folder = folder;
-        this.part = folder.root().resolve("repair.part");
-        this.complete = folder.root().resolve("repair");
+        this.part = DataFiles.partialRepair(folder.root());
+        this.complete = DataFiles.completeRepair(folder.root());
     }
 
     /** Where the new directory is made. What an earlier attempt has copied is still there. */
@@ -62,9 +62,9 @@ public final class RepairFolder {
     /** What was moved aside is a data directory of its own, for {@code snapshot save --data-dir}. */
     private void swap(Path aside) throws IOException {
         Disk.makeFolders(aside);
-        IdentityFile.write(aside.resolve(DataFolder.IDENTITY), folder.identity());
+        IdentityFile.write(DataFiles.identity(aside), folder.identity());
         for (Path path : FolderContent.of(folder.root())) {
-            if (path.equals(folder.raft()) || isOfStore(path)) {
+            if (path.equals(folder.raft()) || DataFiles.isOfStore(path)) {
                 Path moved = aside.resolve(path.getFileName());
                 Disk.deleteTree(moved); // a power failure may have left both names
                 Disk.rename(path, moved);
@@ -72,11 +72,6 @@ public final class RepairFolder {
         }
         Disk.sync(folder.root());
         Disk.rename(complete, folder.raft());
-    }
-
-    /** Beside the store are those that were to replace it. */
-    private boolean isOfStore(Path path) {
-        return path.equals(folder.store()) || path.toString().startsWith(folder.store() + ".");
     }
 
     private Path aside(Repair repair) {
@@ -99,10 +94,10 @@ public final class RepairFolder {
         if (!candidates.isEmpty()) {
             candidates.remove(candidates.size() - 1);
         }
-        FolderContent.of(folder.root()).stream().filter(this::isOfStore).forEach(candidates::add);
-        Path snapshots = folder.raft().resolve("snapshot");
+        FolderContent.of(folder.root()).stream().filter(DataFiles::isOfStore).forEach(candidates::add);
+        Path snapshots = DataFiles.snapshots(folder.raft());
         for (Path snapshot : !keepsSnapshots && Disk.exists(snapshots) ? Disk.list(snapshots) : List.<Path>of()) {
-            candidates.add(snapshot.resolve("store")); // its name still says how far the node had come
+            candidates.add(DataFiles.checkpoint(snapshot)); // its name still says how far the node had come
         }
         for (Path candidate : candidates) {
             if (Files.isDirectory(candidate)) {

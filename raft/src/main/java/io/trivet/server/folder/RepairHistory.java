@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -18,28 +16,29 @@ import org.slf4j.LoggerFactory;
 public final class RepairHistory {
     private static final Logger LOG = LoggerFactory.getLogger(RepairHistory.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String FILE = "repairs.json";
 
     /** No fewer than {@code storage.max_repairs_per_day} may be. */
     private static final int MAX_REPAIRS = 1_000;
 
     private RepairHistory() {}
 
-    /** Empty when the file is missing, unreadable or damaged. */
+    /** Empty when the file is missing or corrupt. */
     public static List<Repair> read(Path raft) throws IOException {
+        SmallFile<List<Repair>> file = SmallFile.read(DataFiles.repairs(raft), RepairHistory::decode);
+        if (file.corruption() != null) {
+            LOG.warn("{} is damaged, so this node has forgotten earlier repairs", file.path());
+        }
+        return file.orElse(List.of());
+    }
+
+    private static List<Repair> decode(byte[] bytes) throws IOException {
         List<Repair> repairs = new ArrayList<>();
-        Path file = raft.resolve(FILE);
-        byte[] bytes = SmallFile.readOrEmpty(file);
-        try {
-            for (JsonNode json : JSON.readTree(bytes)) {
-                repairs.add(new Repair(
-                        Damage.read(json),
-                        Instant.parse(FormationJson.text(json, "repaired")),
-                        FormationJson.text(json, "action"),
-                        FormationJson.text(json, "aside")));
-            }
-        } catch (IOException | DateTimeParseException e) {
-            LOG.warn("{} is damaged, so this node has forgotten earlier repairs", file);
+        for (JsonNode json : JSON.readTree(bytes)) {
+            repairs.add(new Repair(
+                    Damage.read(json),
+                    Damage.time(json, "repaired"),
+                    FormationJson.text(json, "action"),
+                    FormationJson.text(json, "aside")));
         }
         return repairs;
     }
@@ -51,7 +50,7 @@ public final class RepairHistory {
      * @param to the same, or the one that will take its place
      */
     public static void add(Path from, Path to, Repair repair) throws IOException {
-        List<Repair> repairs = read(from);
+        List<Repair> repairs = new ArrayList<>(read(from));
         repairs.add(repair);
         ArrayNode json = JSON.createArrayNode();
         for (Repair each : repairs.subList(Math.max(0, repairs.size() - MAX_REPAIRS), repairs.size())) {
@@ -61,6 +60,7 @@ public final class RepairHistory {
                     .put("action", each.action())
                     .put("aside", each.aside());
         }
-        Disk.replace(to.resolve(FILE), JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
+        Disk.replace(
+                DataFiles.repairs(to), JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
     }
 }

@@ -19,14 +19,9 @@ final class RestoreMarker {
 
     private RestoreMarker() {}
 
-    /** For a data directory that is renamed. */
-    static Path beside(Path root) {
-        return root.resolveSibling(".trivet-restoring-" + root.getFileName());
-    }
-
-    /** For a data directory whose content is moved. */
-    static Path inside(Path root) {
-        return root.resolve(".trivet-restoring");
+    /** It is beside a data directory that is renamed, and inside one whose content is moved. */
+    private static List<Path> places(Path root) {
+        return List.of(DataFiles.restoreMarkerInside(root), DataFiles.restoreMarkerBeside(root));
     }
 
     /** On disk when this returns. */
@@ -38,7 +33,7 @@ final class RestoreMarker {
 
     /** Null when the data directory has no marker. */
     static @Nullable Path find(Path root) throws IOException {
-        for (Path marker : List.of(inside(root), beside(root))) {
+        for (Path marker : places(root)) {
             if (Disk.exists(marker)) {
                 return marker;
             }
@@ -48,7 +43,7 @@ final class RestoreMarker {
 
     /** For a data directory with a {@code node.json}, in which a marker that stays has no effect. */
     static void delete(Path root) {
-        for (Path marker : List.of(inside(root), beside(root))) {
+        for (Path marker : places(root)) {
             try {
                 Files.deleteIfExists(marker);
             } catch (IOException e) {

@@ -1,47 +1,73 @@
 package io.trivet.server.folder;
 
+import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
-import io.trivet.statemachine.disk.OsError;
 import io.trivet.statemachine.disk.Shortage;
+import io.trivet.statemachine.disk.UncachedStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the small files of a data directory. A shortage of memory or file descriptors is waited for, and never passes for a lost file. */
-public final class SmallFile {
+/**
+ * One of a data directory's small files, as it is on the disk itself. One rule holds for all of them:
+ *
+ * <ul>
+ *   <li>A file is <b>missing</b> only if the file system says so.
+ *   <li>It is <b>corrupt</b> if its content is invalid, or the disk cannot read it. Each restart would fail at the same sector.
+ *   <li>Any other error proves nothing about the file, and is thrown. A shortage of memory or file descriptors is waited for first.
+ * </ul>
+ *
+ * @param content null when the file is missing or corrupt
+ * @param corruption null unless it is corrupt
+ */
+public record SmallFile<T>(
+        Path path, @Nullable T content, @Nullable Exception corruption) {
     private static final Logger LOG = LoggerFactory.getLogger(SmallFile.class);
 
-    private SmallFile() {}
+    /** Throws an {@link IOException} or a {@link StoreException} for invalid content. */
+    @FunctionalInterface
+    public interface Decoder<T> {
+        T decode(byte[] bytes) throws IOException;
+    }
 
-    /** Null when the file is missing. */
-    static byte @Nullable [] read(Path file) throws IOException {
+    public static <T> SmallFile<T> read(Path path, Decoder<T> decoder) throws IOException {
+        byte[] bytes;
         try {
-            return Shortage.outlast(() -> Files.readAllBytes(file));
+            bytes = Shortage.outlast(() -> UncachedStream.readAll(path));
         } catch (NoSuchFileException e) {
-            return null;
+            return new SmallFile<>(path, null, null);
+        } catch (IOException e) {
+            if (!Disk.isUnreadable(e)) {
+                throw e;
+            }
+            LOG.warn("cannot read {}: {}; check the disk", path, Disk.reason(e));
+            return new SmallFile<>(path, null, e);
+        }
+        try {
+            return new SmallFile<>(path, decoder.decode(bytes), null);
+        } catch (IOException | StoreException e) {
+            return new SmallFile<>(path, null, e);
         }
     }
 
-    /**
-     * Reads a file that a node can do without. Each restart would fail at the same bad sector, so such a file counts as lost.
-     *
-     * @return no bytes when the file is missing or unreadable
-     * @throws IOException when a shortage does not pass
-     */
-    public static byte[] readOrEmpty(Path file) throws IOException {
-        try {
-            byte[] bytes = read(file);
-            return bytes == null ? new byte[0] : bytes;
-        } catch (IOException e) {
-            if (OsError.SHORTAGE.caused(e)) {
-                throw e;
-            }
-            LOG.warn("cannot read {}, so this node does without it: {}; check the disk", file, Disk.reason(e));
-            return new byte[0];
+    /** For a file that a node can do without. */
+    public T orElse(T other) {
+        return content == null ? other : content;
+    }
+
+    /** Whether the disk has failed, and not only the content. */
+    public boolean isUnreadable() {
+        return corruption != null && Disk.isUnreadable(corruption);
+    }
+
+    /** Why there is no content. */
+    public String problem() {
+        if (corruption == null) {
+            return "the file " + path + " is gone";
         }
+        return "the file " + path + (isUnreadable() ? " cannot be read: " : " is damaged: ") + corruption.getMessage();
     }
 }

@@ -107,6 +107,7 @@ final class Divergence implements DivergenceCheck.Log {
         } catch (IOException e) { // it finds the same again after its next start
             LOG.error("cannot note in {} that the node has diverged: {}", folder.root(), Disk.reason(e));
         }
-        Refusal diverged = folder.divergence(); fatal.halt(String.valueOf(diverged.getMessage()), diverged);
+        Refusal diverged = folder.divergence();
+        fatal.halt(String.valueOf(diverged.getMessage()), diverged);
     }
 }

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftStorage;
 import java.nio.file.Path;
@@ -54,9 +55,9 @@ final class JRaftOptions {
         NodeOptions options = new NodeOptions();
         options.setInitialConf(firstVoters);
         options.setFsm(stateMachine);
-        options.setLogUri(folder.resolve("log").toString());
-        options.setRaftMetaUri(folder.resolve("meta").toString());
-        options.setSnapshotUri(folder.resolve("snapshot").toString());
+        options.setLogUri(DataFiles.log(folder).toString());
+        options.setRaftMetaUri(DataFiles.meta(folder).toString());
+        options.setSnapshotUri(DataFiles.snapshots(folder).toString());
         options.setElectionTimeoutMs(electionMillis(config));
         options.setSnapshotIntervalSecs(0); // SnapshotSchedule decides when
         options.setDisableCli(true);

@@ -3,12 +3,12 @@ package io.trivet.server.raft;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.log.SalvagedLog;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.JRaftLogStorage;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.Entry;
@@ -32,14 +32,14 @@ public final class OfflineLog {
      * Brings a store to the end of a log. One node's log does not show whether its last entries were committed: every
      * acknowledged entry that this node had is among them, and there may be others that were not acknowledged.
      *
-     * @param log a node's {@code raft/log}, which this call does not change
-     * @param snapshots that node's {@code raft/snapshot}, which it does not change; need not exist
+     * @param raft a node's {@code raft} directory, which this call does not change
      * @param store a copy of that node's store
      * @throws IOException when the log cannot be read, is damaged, or begins later than the store ends
      * @throws StoreException when the store cannot be written, or when the snapshot or an entry is not valid
      */
-    public static void replay(Path log, Path snapshots, Store store) throws IOException {
-        long covered = Math.max(loadSnapshot(snapshots, store), store.appliedIndex());
+    public static void replay(Path raft, Store store) throws IOException {
+        Path log = DataFiles.log(raft);
+        long covered = Math.max(loadSnapshot(raft, store), store.appliedIndex());
         if (!SegmentedLog.exists(log)) {
             throw new IOException("there is no raft log");
         }
@@ -52,8 +52,9 @@ public final class OfflineLog {
      * The same for a log that may be corrupt or missing. It stops before the first entry that cannot be read, so acknowledged writes may be
      * left out.
      */
-    public static void salvage(Path log, Path snapshots, Store store) throws IOException {
-        long covered = Math.max(loadSnapshot(snapshots, store), store.appliedIndex());
+    public static void salvage(Path raft, Store store) throws IOException {
+        Path log = DataFiles.log(raft);
+        long covered = Math.max(loadSnapshot(raft, store), store.appliedIndex());
         try (SalvagedLog records = SalvagedLog.open(log)) {
             long last = covered;
             while (records.read(last + 1) != null) {
@@ -74,14 +75,14 @@ public final class OfflineLog {
     static void recover(Path raft, LogId committed, Store store) throws IOException {
         long before = store.appliedIndex();
         boolean isBehind = committed.getIndex() > before;
-        if (!isBehind && !(LostTime.isPossible(store) && SegmentedLog.exists(raft.resolve("log")))) {
+        if (!isBehind && !(LostTime.isPossible(store) && SegmentedLog.exists(DataFiles.log(raft)))) {
             return;
         }
-        try (SegmentedLog records = SegmentedLog.forReading(raft.resolve("log"))) {
+        try (SegmentedLog records = SegmentedLog.forReading(DataFiles.log(raft))) {
             LostTime.restore(records, store);
             LogEntry entry = JRaftLogStorage.decode(records.read(committed.getIndex()));
             if (isBehind && entry != null && entry.getId().equals(committed)) {
-                long covered = Math.max(loadSnapshot(raft.resolve("snapshot"), store), store.appliedIndex());
+                long covered = Math.max(loadSnapshot(raft, store), store.appliedIndex());
                 replay(records, covered, committed.getIndex(), store);
                 LOG.info("applied the entries after index {} again, up to revision {}", before, store.revision());
             }
@@ -95,10 +96,11 @@ public final class OfflineLog {
      * @return the log index up to which the snapshot, and now the store, hold everything; 0 without a snapshot. It may
      *     be higher than the store's applied index, because entries without data may follow the last one with data
      */
-    private static long loadSnapshot(Path snapshots, Store store) throws IOException {
-        long newest = Snapshots.newestIn(snapshots);
+    private static long loadSnapshot(Path raft, Store store) throws IOException {
+        Path snapshots = DataFiles.snapshots(raft);
+        long newest = DataFiles.newestSnapshot(snapshots);
         if (newest > store.appliedIndex()) {
-            Path folder = snapshots.resolve("snapshot_" + newest).resolve(Snapshots.FOLDER);
+            Path folder = DataFiles.checkpoint(DataFiles.snapshot(snapshots, newest));
             if (CheckpointManifest.read(folder).index() > store.appliedIndex()) {
                 CheckpointManifest.verify(folder);
                 store.replaceWith(folder);

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.option.BootstrapOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.storage.JRaftGlobals;
@@ -63,7 +64,7 @@ public final class RaftBootstrap {
             Files.createDirectories(folder.resolve(part));
         }
         // Elections continue above the terms of the old cluster, so that the later of two records has the higher term.
-        RaftMeta.write(folder.resolve("meta"), Math.max(FIRST_TERM, store.appliedTerm()));
+        RaftMeta.write(folder, Math.max(FIRST_TERM, store.appliedTerm()));
         BootstrapOptions options = new BootstrapOptions();
         options.setGroupId(groupId);
         Configuration members = new Configuration();
@@ -75,9 +76,9 @@ public final class RaftBootstrap {
         known.accept(storage.snapshots().digests());
         options.setServiceFactory(storage.serviceFactory());
         options.setFsm(new SnapshotOnly(storage.snapshots()));
-        options.setLogUri(folder.resolve("log").toString());
-        options.setRaftMetaUri(folder.resolve("meta").toString());
-        options.setSnapshotUri(folder.resolve("snapshot").toString());
+        options.setLogUri(DataFiles.log(folder).toString());
+        options.setRaftMetaUri(DataFiles.meta(folder).toString());
+        options.setSnapshotUri(DataFiles.snapshots(folder).toString());
         try {
             if (!JRaftUtils.bootstrap(options)) {
                 throw new IOException("JRaft could not write its log or its snapshot");

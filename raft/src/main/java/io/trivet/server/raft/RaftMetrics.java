@@ -1,6 +1,7 @@
 package io.trivet.server.raft;
 
 import io.micrometer.core.instrument.Counter;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.Leadership;
@@ -56,7 +57,7 @@ final class RaftMetrics {
         metrics.gauge(
                 "trivet.log.bytes",
                 "The files of this node's log",
-                storage.folder().resolve("log"),
+                DataFiles.log(storage.folder()),
                 RaftMetrics::bytes);
         metrics.gauge(
                 "trivet.snapshot.index",

@@ -126,11 +126,11 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             Metrics metrics,
             IoThreads clients,
             @Nullable TlsConnections tls)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         Resources resources = new Resources(scheduler, config, folder, store, version, fatal, metrics, clients, tls);
         try {
             return resources.start(position, waiting);
-        } catch (RuntimeException | InterruptedException e) {
+        } catch (IOException | RuntimeException | InterruptedException e) {
             resources.close();
             throw e;
         }
@@ -188,7 +188,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                     scheduler, config.limits(), folder.raft(), store, version, network.replication(), metrics);
         }
 
-        RaftService start(Position position, Consumer<String> waiting) throws InterruptedException {
+        RaftService start(Position position, Consumer<String> waiting) throws IOException, InterruptedException {
             position.requireReaches(store.appliedIndex());
             recoverStore();
             LogFork.complete(folder, store);
@@ -357,7 +357,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         /** Everything that starts later reads members, tokens, revision and time from the store. */
         private void recoverStore() {
             try {
-                OfflineLog.recover(folder.raft(), appliedFile.read(), store);
+                OfflineLog.recover(folder.raft(), AppliedFile.readAtStart(folder.raft()), store);
             } catch (IOException e) {
                 throw new UncheckedIOException("the raft log cannot be opened: " + Disk.reason(e), e);
             }

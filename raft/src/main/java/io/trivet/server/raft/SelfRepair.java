@@ -25,7 +25,6 @@ import io.trivet.server.raft.repair.SecondCopies;
 import io.trivet.server.raft.takeover.Standing;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
-import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +91,7 @@ public final class SelfRepair {
         new RepairFolder(folder).recover();
         Standing.requireIncluded(folder);
         Inspection inspection = inspect();
-        List<Damage> damages = new ArrayList<>(folder.damage().read());
+        List<Damage> damages = new ArrayList<>(folder.damage().read().damages());
         damages.addAll(inspection.found());
         for (Damage damage : damages) {
             if (!damage.kind().isOfFile() && folder.identity().formation() != null) {
@@ -125,11 +124,11 @@ public final class SelfRepair {
 
     /** No node starts without it: nothing else sees that the log has lost entries. */
     private Inspection inspect() throws IOException {
-        return Shortage.outlast(() -> Inspection.of(folder));
+        return Inspection.of(folder);
     }
 
     /** No checksum shows such damage, so the node would pass for intact. A refused start leaves the proof as it is, for the next one. */
-    private void requireRepairable(Damage damage)  {
+    private void requireRepairable(Damage damage) throws IOException {
         if (isAlone()) {
             throw Reason.NOT_REPAIRED.because(damage.detail() + ". " + config.nodeId()
                     + " cannot repair itself without another member, and stays down. To go on, " + salvage());
@@ -140,16 +139,16 @@ public final class SelfRepair {
         }
     }
 
-    private boolean isAlone() {
+    private boolean isAlone() throws IOException {
         return KnownMembers.of(config, folder).all().isEmpty();
     }
 
-    private Refusal notDuringTakeover(Damage damage) {
+    private Refusal notDuringTakeover(Damage damage) throws IOException {
         return Reason.NOT_REPAIRED.because(damage.detail() + ". " + config.nodeId()
                 + " cannot repair itself in the middle of a takeover" + advice());
     }
 
-    private String repairIsOff(Damage damage) {
+    private String repairIsOff(Damage damage) throws IOException {
         return damage.detail() + ". storage.repair is off: turn it on, or " + replacement();
     }
 
@@ -167,7 +166,7 @@ public final class SelfRepair {
         }
     }
 
-    private String replacement() {
+    private String replacement() throws IOException {
         return isAlone()
                 ? salvage()
                 : "move " + folder.root() + " away, run bin/trivet member replace " + config.nodeId()
@@ -182,8 +181,7 @@ public final class SelfRepair {
     }
 
     /** Null when the node has no other member, and cannot repair itself alone. */
-    private @Nullable Repair rebuild(List<Damage> damages)
-            throws IOException, InterruptedException {
+    private @Nullable Repair rebuild(List<Damage> damages) throws IOException, InterruptedException {
         KnownMembers known = KnownMembers.of(config, folder);
         PeerService peers = new PeerService(config, folder);
         try (MemberNetwork members = network.apply(peers)) {
@@ -254,7 +252,7 @@ public final class SelfRepair {
         }
     }
 
-    private String advice() {
+    private String advice() throws IOException {
         return ". Start all members. If the others have a leader, you may instead stop this node, " + replacement()
                 + ". If they cannot have one, stop this node and run bin/trivet takeover on another."
                 + " If no other is intact, stop all nodes, " + salvage();

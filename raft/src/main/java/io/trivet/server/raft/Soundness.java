@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairHistory;
@@ -22,7 +23,6 @@ import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -70,7 +70,8 @@ final class Soundness implements AutoCloseable {
      * @param isolate has this node take no further part in Raft, and serve no linearizable read
      */
     ReplicaCheck start(
-            RaftContext context, ClusterAdmin admin, Runnable isolate, FatalErrorHandler fatal, Metrics metrics) {
+            RaftContext context, ClusterAdmin admin, Runnable isolate, FatalErrorHandler fatal, Metrics metrics)
+            throws IOException {
         folder.damage().track(storage.logFiles()::lastIndex);
         Consumer<Damage> stop = damage -> {
             isolate.run();
@@ -92,7 +93,7 @@ final class Soundness implements AutoCloseable {
                 new ReplicaCheck.Replica(
                         scheduler,
                         context.self(),
-                        folder.raft().resolve("snapshot"),
+                        DataFiles.snapshots(folder.raft()),
                         storage.health(),
                         scrubber,
                         voters,
@@ -107,13 +108,9 @@ final class Soundness implements AutoCloseable {
         return started;
     }
 
-    private @Nullable Repair lastRepair() {
-        try {
-            List<Repair> repairs = RepairHistory.read(folder.raft());
-            return repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private @Nullable Repair lastRepair() throws IOException {
+        List<Repair> repairs = RepairHistory.read(folder.raft());
+        return repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
     }
 
     /** The only voter of a cluster elects itself while JRaft starts. */

@@ -137,11 +137,8 @@ class DataFolderTest {
             byte[] wrong = right.clone();
             wrong[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             Files.write(file, wrong);
-            try {
-                assertEquals(identity, IdentityFile.read(file), "bit " + bit);
-            } catch (Refusal e) {
-                assertTrue(e.getMessage().contains("is damaged"), e::getMessage);
-            }
+            SmallFile<NodeIdentity> read = IdentityFile.read(file);
+            assertTrue(identity.equals(read.content()) || read.problem().contains("is damaged"), "bit " + bit);
         }
     }
 
@@ -149,13 +146,13 @@ class DataFolderTest {
     void when_anEarlierReleaseHasWrittenTheIdentity_then_itGetsAChecksumThatItIgnores() throws Exception {
         DataFolder.open(config).close();
         Path file = root.resolve("node.json");
-        NodeIdentity identity = IdentityFile.read(file);
+        NodeIdentity identity = IdentityFile.read(file).content();
         Files.write(file, identity.encode());
 
         DataFolder.open(config).close();
 
         assertTrue(Files.readString(file).contains("crc32c"));
-        assertTrue(IdentityFile.hasCopy(file));
+        assertTrue(IdentityFile.hasCopy(root));
         assertEquals(identity, NodeIdentity.decode(Files.readAllBytes(file)));
     }
 
@@ -165,11 +162,15 @@ class DataFolderTest {
     void when_theIdentityCannotBeRead_then_theDiskIsBlamed() throws Exception {
         Files.createSymbolicLink(root.resolve("node.json"), Path.of("/proc/self/mem"));
 
-        assertEquals(Reason.STORAGE, assertThrows(Refusal.class, () -> DataFolder.open(config)).reason());
+        assertEquals(
+                Reason.STORAGE,
+                assertThrows(Refusal.class, () -> DataFolder.open(config)).reason());
 
         Files.delete(root.resolve("node.json"));
         Files.writeString(root.resolve("node.json"), "{");
-        assertEquals(Reason.CORRUPT_IDENTITY, assertThrows(Refusal.class, () -> DataFolder.open(config)).reason());
+        assertEquals(
+                Reason.CORRUPT_IDENTITY,
+                assertThrows(Refusal.class, () -> DataFolder.open(config)).reason());
     }
 
     @Test
@@ -181,7 +182,8 @@ class DataFolderTest {
             assertTrue(data.leave(member.with(State.LEFT_OUT, member.origin())));
             assertFalse(data.leave(member.with(State.REMOVED, member.origin())));
             assertEquals(
-                    State.LEFT_OUT, IdentityFile.read(root.resolve("node.json")).state());
+                    State.LEFT_OUT,
+                    IdentityFile.read(root.resolve("node.json")).content().state());
         }
     }
 

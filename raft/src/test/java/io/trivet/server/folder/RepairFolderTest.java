@@ -72,7 +72,7 @@ class RepairFolderTest {
         assertEquals("old", Files.readString(aside.resolve("raft/log/file")));
         assertEquals("old", Files.readString(aside.resolve("store/table")));
         assertFalse(Files.exists(folder.store()) || Files.exists(root.resolve("store.incoming")));
-        assertEquals(List.of(), folder.damage().read());
+        assertEquals(List.of(), folder.damage().read().damages());
         assertEquals(List.of(done), RepairHistory.read(folder.raft()));
     }
 
@@ -100,7 +100,7 @@ class RepairFolderTest {
 
         assertEquals(
                 List.of(Damage.Kind.FORGOTTEN, Damage.Kind.OUTVOTED),
-                folder.damage().read().stream().map(Damage::kind).toList());
+                folder.damage().read().damages().stream().map(Damage::kind).toList());
     }
 
     @Test
@@ -127,9 +127,10 @@ class RepairFolderTest {
     void when_theNoteCannotBeWritten_then_anEmptyFileNamesTheDamage() throws IOException {
         write("raft/damaged.new/in-the-way", "");
         assertTrue(folder.damage().add(Damage.of(Damage.Kind.OUTVOTED, "differs")));
-        assertEquals(Damage.Kind.OUTVOTED, folder.damage().read().get(0).kind());
+        assertEquals(
+                Damage.Kind.OUTVOTED, folder.damage().read().damages().get(0).kind());
 
-        folder.damage().delete(folder.damage().read());
+        folder.damage().delete(folder.damage().read().damages());
         assertFalse(folder.damage().exists());
     }
 }

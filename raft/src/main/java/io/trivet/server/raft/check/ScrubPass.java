@@ -2,12 +2,12 @@ package io.trivet.server.raft.check;
 
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
@@ -62,7 +62,7 @@ final class ScrubPass {
     }
 
     private void readVote() throws IOException {
-        RaftMeta.Vote vote = RaftMeta.read(folder.raft().resolve("meta"));
+        RaftMeta.Vote vote = RaftMeta.read(folder.raft());
         requireNone(vote == null ? null : vote.damage());
     }
 
@@ -75,7 +75,7 @@ final class ScrubPass {
     /** The snapshot shares most of its files with the store. */
     private void addSnapshot() {
         try {
-            whileNewest(Snapshots.newestIn(snapshots()), () -> {
+            whileNewest(DataFiles.newestSnapshot(snapshots()), () -> {
                 StoredSnapshot snapshot = StoredSnapshot.newestIn(snapshots());
                 if (snapshot != null) {
                     addFiles(snapshot);
@@ -98,7 +98,7 @@ final class ScrubPass {
     }
 
     private Path snapshots() {
-        return folder.raft().resolve("snapshot");
+        return DataFiles.snapshots(folder.raft());
     }
 
     private static boolean isSame(Path one, Path other) throws IOException {
@@ -114,7 +114,7 @@ final class ScrubPass {
         try {
             reading.run();
         } catch (IOException | StoreException e) {
-            if (Snapshots.newestIn(snapshots()) == index) {
+            if (DataFiles.newestSnapshot(snapshots()) == index) {
                 throw e;
             }
         }

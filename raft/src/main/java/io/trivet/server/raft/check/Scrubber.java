@@ -8,7 +8,6 @@ import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -40,15 +39,15 @@ public final class Scrubber {
     private @Nullable ScrubPass pass;
     private volatile long finishedMillis;
 
-    public Scrubber(DataFolder folder, Store store, RaftStorage storage) {
+    public Scrubber(DataFolder folder, Store store, RaftStorage storage) throws IOException {
         this(() -> new ScrubPass(folder, store, storage.logFiles()), storage.health(), folder.damage());
     }
 
-    Scrubber(Supplier<ScrubPass> passes, DiskHealth health, DamageNote note) {
+    Scrubber(Supplier<ScrubPass> passes, DiskHealth health, DamageNote note) throws IOException {
         this.passes = passes;
         this.health = health;
         this.note = note;
-        List<Damage> all = note.read();
+        List<Damage> all = note.read().damages();
         this.noted = all.stream().allMatch(damage -> damage.kind().isOfFile()) ? all : List.of();
     }
 
@@ -102,7 +101,7 @@ public final class Scrubber {
                 noted = List.of();
                 LOG.info("all files are sound, although one was damaged before this start");
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             LOG.warn("cannot delete the note of damage that is gone: {}", e.toString());
             noted = List.of();
         }

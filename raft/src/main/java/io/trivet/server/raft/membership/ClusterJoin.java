@@ -317,8 +317,9 @@ public final class ClusterJoin {
             throw Reason.WRONG_RESTORE.because("this node is empty, but " + member.id()
                     + " was restored from a backup: restore this one from the same file");
         }
-        throw Reason.WRONG_RESTORE.because("this node and " + member.id() + " were restored from different backups, or for"
-                + " different members, " + self.origin() + " and " + other.origin()
-                + ": restore all from the same file with the same members");
+        throw Reason.WRONG_RESTORE.because(
+                "this node and " + member.id() + " were restored from different backups, or for"
+                        + " different members, " + self.origin() + " and " + other.origin()
+                        + ": restore all from the same file with the same members");
     }
 }

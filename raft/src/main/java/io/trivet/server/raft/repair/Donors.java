@@ -11,6 +11,7 @@ import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.command.ByteReader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class Donors {
     private final Set<Address> known = new LinkedHashSet<>();
 
     /** Begins with the members of the configuration and of the last run, and learns of others from them. */
-    Donors(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport) {
+    Donors(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport) throws IOException {
         this.scheduler = scheduler;
         this.transport = transport;
         this.self = config.self().raft();

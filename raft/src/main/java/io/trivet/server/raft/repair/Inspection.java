@@ -2,15 +2,16 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,11 +30,11 @@ public record Inspection(List<Damage> found, Position position) {
         if (identity != null) {
             found.add(Damage.of(Kind.IDENTITY, identity));
         }
-        long snapshot = snapshotIndex(folder.raft().resolve("snapshot"), found);
-        long last = lastIndex(folder, snapshot, found);
-        long term = term(folder.raft().resolve("meta"), last > 0, found);
+        long snapshot = Shortage.outlast(() -> snapshotIndex(DataFiles.snapshots(folder.raft()), found));
+        long last = Shortage.outlast(() -> lastIndex(folder, snapshot, found));
+        long term = term(folder.raft(), last > 0, found);
         long applied = AppliedFile.read(folder.raft()).getIndex();
-        long reached = folder.damage().lastIndex();
+        long reached = folder.damage().read().lastIndex();
         if (last >= 0 && applied > last) {
             found.add(Damage.of(
                     Kind.FORGOTTEN,
@@ -54,12 +55,12 @@ public record Inspection(List<Damage> found, Position position) {
         } catch (DamagedException e) {
             found.add(Damage.of(Kind.SNAPSHOT, e.getMessage()));
         }
-        return Snapshots.newestIn(snapshots);
+        return DataFiles.newestSnapshot(snapshots);
     }
 
     /** Negative when the log is damaged. */
     private static long lastIndex(DataFolder folder, long snapshot, List<Damage> found) throws IOException {
-        Path files = folder.raft().resolve("log");
+        Path files = DataFiles.log(folder.raft());
         if (folder.hasLostLog()) {
             found.add(Damage.of(Kind.LOG, "the raft log in " + files + " is gone"));
             return -1;
@@ -81,9 +82,9 @@ public record Inspection(List<Damage> found, Position position) {
     }
 
     /** Negative when the vote is lost. It is stored before any entry. */
-    private static long term(Path meta, boolean hasEntries, List<Damage> found) throws IOException {
+    private static long term(Path raft, boolean hasEntries, List<Damage> found) throws IOException {
         try {
-            RaftMeta.Vote vote = RaftMeta.read(meta);
+            RaftMeta.Vote vote = RaftMeta.read(raft);
             if (vote == null && hasEntries) {
                 throw new DamagedException("raft/meta/raft_meta is gone; the node has forgotten its vote", null);
             } else if (vote != null && vote.damage() != null) {

@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record KnownMembers(List<Address> all, List<Address> ofLastRun) {
     /** @param folder has a formation */
-    public static KnownMembers of(NodeConfig config, DataFolder folder) {
+    public static KnownMembers of(NodeConfig config, DataFolder folder) throws IOException {
         Formation formation = Objects.requireNonNull(folder.identity().formation());
         List<Address> noted = MarksFile.read(folder.raft(), formation.id()).members();
         Stream<Address> founders = formation.members().stream().map(founder -> Address.parse(founder.raft()));

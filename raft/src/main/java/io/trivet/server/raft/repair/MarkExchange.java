@@ -89,7 +89,8 @@ public final class MarkExchange implements AutoCloseable {
             Members members,
             Store store,
             PeerTransport transport,
-            Self starting) {
+            Self starting)
+            throws IOException {
         this.scheduler = scheduler;
         this.address = config.self();
         this.raft = raft;

@@ -1,10 +1,10 @@
 package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.SmallFile;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
-import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,27 +27,24 @@ import java.util.zip.CRC32C;
 record MarksFile(String formation, List<Address> members, Map<String, Mark> marks) {
     private static final int VERSION = 1;
 
-    private static Path in(Path raft) {
-        return raft.resolve("meta").resolve("marks");
+    /** Without members and marks if there is no intact file of that formation. */
+    static MarksFile read(Path raft, String formation) throws IOException {
+        MarksFile found =
+                SmallFile.read(DataFiles.marks(raft), MarksFile::decode).content();
+        return found != null && found.formation().equals(formation)
+                ? found
+                : new MarksFile(formation, List.of(), Map.of());
     }
 
-    /** Without members and marks if there is no sound file of that formation. */
-    static MarksFile read(Path raft, String formation) {
-        MarksFile none = new MarksFile(formation, List.of(), Map.of());
-        try {
-            ByteReader file = new ByteReader(ByteBuffer.wrap(SmallFile.readOrEmpty(in(raft))), "the marks");
-            byte[] content = file.bytes();
-            if (file.counter() != checksum(content)) {
-                return none;
-            }
-            ByteReader in = new ByteReader(ByteBuffer.wrap(content), "the marks");
-            in.version(VERSION);
-            return in.text().equals(formation)
-                    ? new MarksFile(formation, in.list(Integer.BYTES, one -> Address.parse(one.text())), readMarks(in))
-                    : none;
-        } catch (IOException | StoreException e) {
-            return none;
+    private static MarksFile decode(byte[] bytes) throws IOException {
+        ByteReader file = new ByteReader(ByteBuffer.wrap(bytes), "the marks");
+        byte[] content = file.bytes();
+        if (file.counter() != checksum(content)) {
+            throw new IOException("its checksum differs");
         }
+        ByteReader in = new ByteReader(ByteBuffer.wrap(content), "the marks");
+        in.version(VERSION);
+        return new MarksFile(in.text(), in.list(Integer.BYTES, one -> Address.parse(one.text())), readMarks(in));
     }
 
     /** Writes over the file: to replace it would have the next sync of the log wait for the file system's journal. */
@@ -57,7 +54,8 @@ record MarksFile(String formation, List<Address> members, Map<String, Mark> mark
                 .text(formation)
                 .list(members, (member, to) -> to.text(member.toString()));
         byte[] content = writeMarks(marks, out).toBytes();
-        try (FileChannel file = Disk.createFile(in(raft), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel file =
+                Disk.createFile(DataFiles.marks(raft), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(
                     ByteBuffer.wrap(new ByteWriter(content.length)
                             .bytes(content)

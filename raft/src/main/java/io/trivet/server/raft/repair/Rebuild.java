@@ -8,6 +8,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.CopyMarker;
 import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairFolder;
@@ -89,10 +90,10 @@ public final class Rebuild implements Closeable {
         this.repair = new RepairFolder(folder);
         this.damage = damages.get(0);
         this.donors = new Donors(scheduler, config, folder, transport);
-        this.snapshots = repair.part().resolve("snapshot");
+        this.snapshots = DataFiles.snapshots(repair.part());
         Disk.makeFolders(snapshots);
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
-        this.remains = Remains.of(folder.raft(), damages, folder.damage().lastIndex());
+        this.remains = Remains.of(folder.raft(), damages, folder.damage().read().lastIndex());
         this.own = remains.snapshot();
         this.space = new RepairSpace(
                 repair, config.limits(), donors, remains.promises().committedIndex());
@@ -144,7 +145,7 @@ public final class Rebuild implements Closeable {
             if (!Disk.isFull(e)) {
                 throw e;
             }
-            Disk.deleteTree(repair.part().resolve("log"));
+            Disk.deleteTree(DataFiles.log(repair.part()));
             makeSpace(reports, false, Disk.reason(e));
             return null;
         }
@@ -158,11 +159,11 @@ public final class Rebuild implements Closeable {
                     sources(plan, reports), plan.last(), remains.promises().applied());
             for (StoredSnapshot base :
                     Stream.of(own, received).filter(Objects::nonNull).toList()) {
-                if (log.write(repair.part().resolve("log"), base.id())) {
+                if (log.write(DataFiles.log(repair.part()), base.id())) {
                     return new Prepared(complete(plan, base, log), base);
                 }
             }
-            if (log.write(repair.part().resolve("log"), new LogId(0, 0))) {
+            if (log.write(DataFiles.log(repair.part()), new LogId(0, 0))) {
                 return new Prepared(complete(plan, null, log), null);
             }
         }
@@ -271,7 +272,7 @@ public final class Rebuild implements Closeable {
         }
         if (base != null && !isReceived) {
             base.linkInto(snapshots);
-            if (CopyMarker.exists(folder.raft().resolve("snapshot"))) {
+            if (CopyMarker.exists(DataFiles.snapshots(folder.raft()))) {
                 CopyMarker.add(snapshots, base.id().getIndex());
             }
         }
@@ -290,14 +291,13 @@ public final class Rebuild implements Closeable {
 
     /** A vote for itself keeps it from voting for another in a term in which it may have voted. */
     private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
-        Path meta = repair.part().resolve("meta");
-        Disk.makeFolders(meta);
+        Disk.makeFolders(DataFiles.meta(repair.part()));
         long term = Math.max(plan.term(), Math.max(plan.last().getTerm(), snapshotTerm));
         RaftMeta.Vote vote = remains.promises().vote();
         String candidate = plan.keepsVote() && vote != null && vote.term() == term
                 ? vote.candidate()
                 : PeerIds.of(config.self().raft()).toString();
-        RaftMeta.write(meta, term, candidate);
+        RaftMeta.write(repair.part(), term, candidate);
         AppliedFile.write(repair.part(), plan.applied());
         MarksFile.read(
                         folder.raft(),

@@ -4,11 +4,11 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SalvagedLog;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.JRaftLogStorage;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
@@ -37,13 +37,13 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
      */
     static Remains of(Path raft, List<Damage> damages, long reached) throws IOException {
         Set<Kind> kinds = damages.stream().map(Damage::kind).collect(Collectors.toSet());
-        long snapshotIndex = Snapshots.newestIn(raft.resolve("snapshot"));
+        long snapshotIndex = DataFiles.newestSnapshot(DataFiles.snapshots(raft));
         StoredSnapshot snapshot = described(raft);
         StoredSnapshot usable =
                 snapshot != null && !kinds.contains(Kind.OUTVOTED) && isSound(snapshot) ? snapshot : null;
         RaftMeta.Vote vote = vote(raft);
         LogId applied = AppliedFile.read(raft);
-        SalvagedLog log = SalvagedLog.open(raft.resolve("log"));
+        SalvagedLog log = SalvagedLog.open(DataFiles.log(raft));
         LogId last = kinds.contains(Kind.FORGOTTEN) ? null : last(log, snapshot);
         long committed = Math.max(applied.getIndex(), snapshotIndex);
         return new Remains(
@@ -58,7 +58,7 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
 
     private static @Nullable StoredSnapshot described(Path raft) throws IOException {
         try {
-            return StoredSnapshot.newestIn(raft.resolve("snapshot"));
+            return StoredSnapshot.newestIn(DataFiles.snapshots(raft));
         } catch (DamagedException e) {
             LOG.info("this node's own snapshot is of no use: {}", e.getMessage());
             return null;
@@ -79,7 +79,7 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
 
     static RaftMeta.@Nullable Vote vote(Path raft) throws IOException {
         try {
-            return RaftMeta.read(raft.resolve("meta"));
+            return RaftMeta.read(raft);
         } catch (DamagedException e) {
             return null;
         }

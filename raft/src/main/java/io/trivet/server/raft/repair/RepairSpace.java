@@ -2,6 +2,7 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.RepairFolder;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -39,7 +40,7 @@ final class RepairSpace {
      * @param base the snapshot in that directory; null without one
      */
     String shortage(@Nullable StoredSnapshot base, Map<Address, DonorReport> reports) throws IOException {
-        try (SegmentedLog log = SegmentedLog.forReading(repair.part().resolve("log"))) {
+        try (SegmentedLog log = SegmentedLog.forReading(DataFiles.log(repair.part()))) {
             String shortage = StorageSpace.repairShortage(
                     repair.part(), base == null ? 0 : base.manifest().partBytes(), log.bytesFrom(0), limits);
             return shortage.isEmpty() || ask(reports).acceptNewData() ? shortage : "";

@@ -25,7 +25,7 @@ public final class SecondCopies {
         if (vote == null) {
             return null;
         }
-        RaftMeta.write(folder.raft().resolve("meta"), vote.term(), vote.candidate());
+        RaftMeta.write(folder.raft(), vote.term(), vote.candidate());
         folder.update(folder.identity());
         Repair repair = new Repair(
                 damages.get(0),
@@ -33,7 +33,7 @@ public final class SecondCopies {
                 "wrote the file anew from its second copy",
                 "");
         RepairHistory.add(folder.raft(), folder.raft(), repair);
-        folder.damage().delete(folder.damage().read());
+        folder.damage().delete(folder.damage().read().damages());
         return repair;
     }
 }

@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.SmallFile;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -45,38 +46,34 @@ public final class AppliedFile implements AutoCloseable {
 
     /** @param raft a node's {@code raft} directory; nothing is opened yet */
     public AppliedFile(Scheduler scheduler, Path raft) {
-        this.path = in(raft);
+        this.path = DataFiles.applied(raft);
         this.syncer = scheduler.timer("trivet-applied");
     }
 
     /** The entry in the file; index 0 when there is none. Such a file is deleted, as a write into a bad sector would fail too. */
-    public LogId read() throws IOException {
-        LogId entry = readFile(path);
+    public static LogId readAtStart(Path raft) throws IOException {
+        LogId entry = read(raft);
         try {
             if (entry.getIndex() == 0) {
-                Files.deleteIfExists(path);
+                Files.deleteIfExists(DataFiles.applied(raft));
             }
         } catch (IOException e) {
-            failed(e);
+            LOG.warn("cannot delete {}: {}", DataFiles.applied(raft), Disk.reason(e));
         }
         return entry;
     }
 
-    /** The same for a node that does not run. */
+    /** The same, and changes nothing. */
     public static LogId read(Path raft) throws IOException {
-        return readFile(in(raft));
+        return SmallFile.read(DataFiles.applied(raft), AppliedFile::decode).orElse(new LogId(0, 0));
     }
 
     /** Makes the file for a node that does not run. */
     public static void write(Path raft, LogId entry) throws IOException {
         Disk.replace(
-                in(raft),
+                DataFiles.applied(raft),
                 encode(entry.getIndex(), entry.getTerm(), ByteBuffer.allocate(BYTES))
                         .array());
-    }
-
-    private static Path in(Path raft) {
-        return raft.resolve("meta").resolve("applied");
     }
 
     private static ByteBuffer encode(long index, long term, ByteBuffer into) {
@@ -84,11 +81,12 @@ public final class AppliedFile implements AutoCloseable {
         return into.putInt(checksum(into)).flip();
     }
 
-    private static LogId readFile(Path path) throws IOException {
-        ByteBuffer found = ByteBuffer.wrap(SmallFile.readOrEmpty(path));
-        return found.limit() == BYTES && found.getInt(SUMMED_BYTES) == checksum(found)
-                ? new LogId(found.getLong(), found.getLong())
-                : new LogId(0, 0);
+    private static LogId decode(byte[] bytes) throws IOException {
+        ByteBuffer found = ByteBuffer.wrap(bytes);
+        if (bytes.length != BYTES || found.getInt(SUMMED_BYTES) != checksum(found)) {
+            throw new IOException("its checksum differs");
+        }
+        return new LogId(found.getLong(), found.getLong());
     }
 
     private static int checksum(ByteBuffer content) {

@@ -10,9 +10,11 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -77,14 +79,14 @@ final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwo
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        meta = new RaftMeta(uri, term, health.vote(), this::isNew);
+        meta = new RaftMeta(Disk.parent(Path.of(uri)), term, health.vote(), this::isNew);
         return meta;
     }
 
     /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
     private boolean isNew() {
         try {
-            return log().isNew() && store.appliedIndex() == 0 && Snapshots.newestIn(snapshotFolder) == 0;
+            return log().isNew() && store.appliedIndex() == 0 && DataFiles.newestSnapshot(snapshotFolder) == 0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -114,7 +115,7 @@ final class LeaderSnapshot {
 
     private GetFileResponse next(String name, long offset) throws RemotingException, InterruptedException {
         long begun = scheduler.nanoTime();
-        GetFileResponse part = read(Snapshots.FOLDER + "/" + name, offset, partBytes);
+        GetFileResponse part = read(DataFiles.STORE + "/" + name, offset, partBytes);
         long took = scheduler.nanoTime() - begun;
         latency = Math.min(latency, took);
         if (took - latency > LONGEST_TRANSFER) {

@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
@@ -59,9 +60,9 @@ public final class Offers {
 
     private static void verify(SnapshotReader snapshot, String name) throws IOException {
         SnapshotChecksum.verify(snapshot);
-        Path checkpoint = Path.of(snapshot.getPath(), Snapshots.FOLDER);
+        Path checkpoint = Path.of(snapshot.getPath(), DataFiles.STORE);
         for (Part part : CheckpointManifest.read(checkpoint).parts()) {
-            if (name.equals(Snapshots.FOLDER + "/" + part.name())) {
+            if (name.equals(DataFiles.STORE + "/" + part.name())) {
                 part.verify(checkpoint.resolve(part.name()));
             }
         }

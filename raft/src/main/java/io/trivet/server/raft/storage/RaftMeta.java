@@ -8,14 +8,14 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.trivet.server.folder.CopyMarker;
+import io.trivet.server.folder.DataFiles;
+import io.trivet.server.folder.SmallFile;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Disk;
-import io.trivet.statemachine.disk.UncachedStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,10 +36,11 @@ import org.slf4j.LoggerFactory;
 public final class RaftMeta implements RaftMetaStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftMeta.class);
-    private static final String FILE = "raft_meta";
+
     private static final int SECOND_COPY = 4 << 10;
     private static final byte[] TYPE = "jraft.StablePBMeta".getBytes(StandardCharsets.US_ASCII);
 
+    private final Path raft;
     private final Path file;
     private final AtomicLong term;
     private final Stopwatch writing;
@@ -53,8 +54,9 @@ public final class RaftMeta implements RaftMetaStorage {
      * @param writing runs while the file is written
      * @param isNew whether this node has never had an entry; asked once the log is open
      */
-    RaftMeta(String uri, AtomicLong term, Stopwatch writing, BooleanSupplier isNew) {
-        this.file = Path.of(uri, FILE);
+    RaftMeta(Path raft, AtomicLong term, Stopwatch writing, BooleanSupplier isNew) {
+        this.raft = raft;
+        this.file = DataFiles.vote(raft);
         this.term = term;
         this.writing = writing;
         this.isNew = isNew;
@@ -72,40 +74,35 @@ public final class RaftMeta implements RaftMetaStorage {
     /**
      * Sets the term of a node that does not run, and has not voted in that term. On disk when this returns.
      *
-     * @param folder a node's {@code raft/meta}
      */
-    public static void write(Path folder, long term) throws IOException {
-        write(folder, term, PeerId.emptyPeer().toString());
+    public static void write(Path raft, long term) throws IOException {
+        write(raft, term, PeerId.emptyPeer().toString());
     }
 
     /** The same with a vote. */
-    public static void write(Path folder, long term, String candidate) throws IOException {
-        Disk.replace(folder.resolve(FILE), encodeBoth(term, candidate));
+    public static void write(Path raft, long term, String candidate) throws IOException {
+        Disk.replace(DataFiles.vote(raft), encodeBoth(term, candidate));
     }
 
     /**
      * Reads the file from the disk.
      *
-     * @param folder a node's {@code raft/meta}
      * @return null when there is no file
-     * @throws DamagedException when both copies are damaged
+     * @throws DamagedException when both copies are corrupt
      */
-    public static @Nullable Vote read(Path folder) throws IOException {
-        byte[] bytes;
-        try {
-            bytes = UncachedStream.readAll(folder.resolve(FILE));
-        } catch (NoSuchFileException e) {
-            return null;
-        } catch (IOException e) {
-            if (Disk.isUnreadable(e)) {
-                throw new DamagedException("raft/meta/raft_meta cannot be read: " + Disk.reason(e), e);
-            }
-            throw e;
+    public static @Nullable Vote read(Path raft) throws IOException {
+        SmallFile<Vote> file = SmallFile.read(DataFiles.vote(raft), RaftMeta::decode);
+        if (file.corruption() != null) {
+            throw new DamagedException(file.problem(), file.corruption());
         }
+        return file.content();
+    }
+
+    private static Vote decode(byte[] bytes) throws IOException {
         Vote vote = decode(bytes, 0);
         vote = vote == null ? decode(bytes, SECOND_COPY) : vote;
         if (vote == null) {
-            throw new DamagedException("raft/meta/raft_meta is damaged; the node has forgotten its vote", null);
+            throw new IOException("the node has forgotten its vote");
         }
         return vote;
     }
@@ -157,7 +154,7 @@ public final class RaftMeta implements RaftMetaStorage {
     public boolean init(RaftMetaStorageOptions options) {
         failed = options.getNode()::onError;
         try {
-            Vote vote = read(Disk.parent(file));
+            Vote vote = read(raft);
             if (vote != null) {
                 load(vote);
             } else if (!isNew.getAsBoolean()) {
@@ -184,7 +181,7 @@ public final class RaftMeta implements RaftMetaStorage {
      */
     private void upgrade(Vote vote) {
         try {
-            Path snapshots = Disk.parent(file).resolveSibling("snapshot");
+            Path snapshots = DataFiles.snapshots(raft);
             Disk.makeFolders(snapshots);
             CopyMarker.add(snapshots, 0);
             Disk.sync(snapshots);

@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
@@ -51,10 +51,10 @@ public final class RaftStorage implements LogState, AutoCloseable {
         this.metrics = metrics;
         this.health = health;
         this.snapshots = snapshots;
-        Path snapshotFolder = folder.resolve("snapshot");
+        Path snapshotFolder = DataFiles.snapshots(folder);
         this.space = new StorageSpace(scheduler, limits, store, snapshotFolder, new LogDisk.OfFolder(folder));
         this.gate = new DownloadGate(space::downloadShortage, store::appliedIndex);
-        this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(snapshotFolder), gate);
+        this.partial = new PartialSnapshot(scheduler, DataFiles.download(snapshotFolder), gate);
         this.parts = new JRaftParts(
                 scheduler, connections, metrics, health, partial, snapshots, space.reclaimer(), store, snapshotFolder);
     }

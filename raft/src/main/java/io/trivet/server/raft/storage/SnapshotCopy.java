@@ -2,11 +2,10 @@ package io.trivet.server.raft.storage;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -37,7 +36,7 @@ public final class SnapshotCopy {
         this.gate = new DownloadGate(
                 (loading, files) -> StorageSpace.downloadShortage(loading, files, 0, limits, disk, inodes.refresh()),
                 () -> 0);
-        this.partial = new PartialSnapshot(scheduler, DownloadFolder.in(snapshots), gate);
+        this.partial = new PartialSnapshot(scheduler, DataFiles.download(snapshots), gate);
     }
 
     public Loading loading() {
@@ -62,17 +61,17 @@ public final class SnapshotCopy {
             throws IOException, RemotingException, InterruptedException {
         LeaderSnapshot offered = new LeaderSnapshot(
                 scheduler, uri, (request, timeout) -> transport.getFile(member, request, Duration.ofMillis(timeout)));
-        Path before = snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + Snapshots.newestIn(snapshots));
-        Path unnamed = snapshots.resolve("temp");
+        Path before = DataFiles.snapshot(snapshots, DataFiles.newestSnapshot(snapshots));
+        Path unnamed = DataFiles.unnamedSnapshot(snapshots);
         try {
             SnapshotMeta meta = offered.meta();
             SnapshotChecksum.verify(meta, unnamed);
             if (last != null && meta.getLastIncludedIndex() <= last.id().getIndex()) {
                 return last;
             }
-            CheckpointManifest manifest = partial.receive(offered, OwnSnapshot.in(before.resolve(Snapshots.FOLDER)));
+            CheckpointManifest manifest = partial.receive(offered, OwnSnapshot.in(DataFiles.checkpoint(before)));
             Disk.deleteTree(unnamed);
-            partial.moveTo(unnamed.resolve(Snapshots.FOLDER), manifest);
+            partial.moveTo(DataFiles.checkpoint(unnamed), manifest);
             Disk.deleteTree(before);
             StoredSnapshot.complete(unnamed, meta, manifest);
             return StoredSnapshot.newestIn(snapshots);

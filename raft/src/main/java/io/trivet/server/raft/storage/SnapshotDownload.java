@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.DamagedException;
@@ -125,7 +126,7 @@ final class SnapshotDownload extends SnapshotCopier {
         if (writer == null) {
             throw new IOException("its folder cannot be made");
         }
-        Path checkpoint = Path.of(writer.getPath(), Snapshots.FOLDER);
+        Path checkpoint = Path.of(writer.getPath(), DataFiles.STORE);
         partial.moveTo(checkpoint, manifest);
         Snapshots.addFiles(writer, checkpoint);
         writer.saveMeta(meta);

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.folder.DataFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ final class SnapshotFolders extends LocalSnapshotStorage {
     /** The last snapshot. It stays during a download, because JRaft saves none meanwhile. */
     OwnSnapshot own() throws IOException {
         try (SnapshotReader last = super.open()) {
-            return last == null ? OwnSnapshot.NONE : OwnSnapshot.in(Path.of(last.getPath(), Snapshots.FOLDER));
+            return last == null ? OwnSnapshot.NONE : OwnSnapshot.in(Path.of(last.getPath(), DataFiles.STORE));
         }
     }
 

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -16,10 +17,7 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
-    /** The subfolder of a JRaft snapshot that holds the checkpoint. */
-    public static final String FOLDER = "store";
-
-    /** How JRaft names a snapshot: by its last log index. */
-    private static final Pattern NAME = Pattern.compile("snapshot_([0-9]{1,18})");
 
     /** The code of a status whose cause is already logged. */
     static final int LOGGED = -1;
@@ -66,20 +59,6 @@ public final class Snapshots {
         this.version = version;
         this.background = scheduler.pool("trivet-snapshot", 1);
         this.metrics = new SnapshotMetrics(metrics);
-    }
-
-    /**
-     * The log index of the newest snapshot on disk, 0 without one.
-     *
-     * @param folder a node's {@code raft/snapshot}; need not exist
-     */
-    public static long newestIn(Path folder) throws IOException {
-        long newest = 0;
-        for (Path path : Disk.exists(folder) ? Disk.list(folder) : List.<Path>of()) {
-            Matcher name = NAME.matcher(path.getFileName().toString());
-            newest = name.matches() ? Math.max(newest, Long.parseLong(name.group(1))) : newest;
-        }
-        return newest;
     }
 
     /** The applied index of the last snapshot that this node saved or loaded, 0 before the first. */
@@ -125,7 +104,7 @@ public final class Snapshots {
     }
 
     public void save(SnapshotWriter writer, Closure done) {
-        Path folder = Path.of(writer.getPath(), FOLDER);
+        Path folder = Path.of(writer.getPath(), DataFiles.STORE);
         long begun = scheduler.nanoTime();
         long applied = store.appliedIndex();
         health.apply().start();
@@ -170,7 +149,7 @@ public final class Snapshots {
     /** Tells JRaft the files of a checkpoint that is in its place. */
     static void addFiles(SnapshotWriter writer, Path folder) throws IOException {
         for (Path file : Disk.list(folder)) {
-            if (!writer.addFile(FOLDER + "/" + file.getFileName())) {
+            if (!writer.addFile(DataFiles.STORE + "/" + file.getFileName())) {
                 throw new IOException("the snapshot already has a file " + file.getFileName());
             }
         }
@@ -202,7 +181,7 @@ public final class Snapshots {
      * @return false when the snapshot cannot be used; the node then halts
      */
     public boolean load(SnapshotReader reader) {
-        Path folder = Path.of(reader.getPath(), FOLDER);
+        Path folder = Path.of(reader.getPath(), DataFiles.STORE);
         long begun = scheduler.nanoTime();
         try {
             CheckpointManifest manifest = verified(reader, folder);

@@ -3,6 +3,7 @@ package io.trivet.server.raft.storage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DownloadFolder;
 import io.trivet.server.folder.Inodes;
 import io.trivet.server.raft.peer.Loading;
@@ -276,7 +277,7 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Snapshots share files with the store, by hard links, until the store has replaced them. A download is no such file. */
     private long supersededBytes() {
-        Path download = DownloadFolder.in(snapshots);
+        Path download = DataFiles.download(snapshots);
         try (Stream<Path> files = Files.walk(snapshots)) {
             return files.filter(file -> !file.startsWith(download) && Files.isRegularFile(file))
                     .mapToLong(StorageSpace::bytesOfOnlyLink)

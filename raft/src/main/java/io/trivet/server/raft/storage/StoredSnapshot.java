@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
@@ -40,8 +41,8 @@ public record StoredSnapshot(Path folder, LogId id, CheckpointManifest manifest)
      * @throws DamagedException when that is damaged, or a file is missing or cut short
      */
     public static @Nullable StoredSnapshot newestIn(Path snapshots) throws IOException {
-        long index = Snapshots.newestIn(snapshots);
-        Path folder = folder(snapshots, index);
+        long index = DataFiles.newestSnapshot(snapshots);
+        Path folder = DataFiles.snapshot(snapshots, index);
         try {
             return index == 0 ? null : read(folder, index);
         } catch (IOException e) {
@@ -49,12 +50,8 @@ public record StoredSnapshot(Path folder, LogId id, CheckpointManifest manifest)
         }
     }
 
-    private static Path folder(Path snapshots, long index) {
-        return snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index);
-    }
-
     private static StoredSnapshot read(Path folder, long index) throws IOException {
-        Path checkpoint = folder.resolve(Snapshots.FOLDER);
+        Path checkpoint = DataFiles.checkpoint(folder);
         CheckpointManifest manifest = CheckpointManifest.decode(
                 UncachedStream.readAll(checkpoint.resolve(CheckpointManifest.FILE_NAME)), checkpoint);
         Path file = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
@@ -103,7 +100,7 @@ public record StoredSnapshot(Path folder, LogId id, CheckpointManifest manifest)
         return Stream.concat(
                         Stream.of(CheckpointManifest.FILE_NAME),
                         manifest.parts().stream().map(Part::name))
-                .map(name -> Snapshots.FOLDER + "/" + name)
+                .map(name -> DataFiles.STORE + "/" + name)
                 .collect(Collectors.toSet());
     }
 
@@ -124,11 +121,11 @@ public record StoredSnapshot(Path folder, LogId id, CheckpointManifest manifest)
         if (!table.saveToFile(unnamed.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())) {
             throw new IOException("cannot write the snapshot in " + unnamed);
         }
-        Disk.rename(unnamed, folder(Disk.parent(unnamed), meta.getLastIncludedIndex()));
+        Disk.rename(unnamed, DataFiles.snapshot(Disk.parent(unnamed), meta.getLastIncludedIndex()));
     }
 
     public Path file(Part part) {
-        return folder.resolve(Snapshots.FOLDER).resolve(part.name());
+        return DataFiles.checkpoint(folder).resolve(part.name());
     }
 
     /**
@@ -146,8 +143,8 @@ public record StoredSnapshot(Path folder, LogId id, CheckpointManifest manifest)
 
     /** Puts the same snapshot into another directory of snapshots, by hard links. Nothing is synced. */
     public void linkInto(Path snapshots) throws IOException {
-        Path copy = Files.createDirectories(folder(snapshots, id.getIndex()));
-        ImmutableFiles.copyDatabase(folder.resolve(Snapshots.FOLDER), copy.resolve(Snapshots.FOLDER));
+        Path copy = Files.createDirectories(DataFiles.snapshot(snapshots, id.getIndex()));
+        ImmutableFiles.copyDatabase(DataFiles.checkpoint(folder), DataFiles.checkpoint(copy));
         Files.copy(folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), copy.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE));
     }
 }

@@ -3,6 +3,7 @@ package io.trivet.server.raft.takeover;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
@@ -13,7 +14,6 @@ import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.storage.JRaftLogStorage;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Membership;
@@ -64,8 +64,7 @@ public final class LogFork {
             return true;
         }
         // Raft replaces entries that the source lacks, but it cannot take back what a store has applied.
-        long applied =
-                Math.max(store.appliedIndex(), Snapshots.newestIn(folder.raft().resolve("snapshot")));
+        long applied = Math.max(store.appliedIndex(), DataFiles.newestSnapshot(DataFiles.snapshots(folder.raft())));
         if (applied > takeover.committedIndex()) {
             LOG.warn(
                     "this node has applied entries of the old cluster after the takeover was decided, so it cannot go on");
@@ -78,8 +77,8 @@ public final class LogFork {
      * Formation#firstTerm}.
      */
     private static void append(DataFolder folder, Formation formation, Takeover takeover) throws IOException {
-        RaftMeta.write(folder.raft().resolve("meta"), takeover.term());
-        try (SegmentedLog log = SegmentedLog.open(folder.raft().resolve("log"), (index, kind, data) -> {})) {
+        RaftMeta.write(folder.raft(), takeover.term());
+        try (SegmentedLog log = SegmentedLog.open(DataFiles.log(folder.raft()), (index, kind, data) -> {})) {
             long next = log.lastIndex() + 1;
             while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {
                 next--; // an attempt before a crash has appended it

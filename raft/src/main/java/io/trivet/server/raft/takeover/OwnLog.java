@@ -10,10 +10,10 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
@@ -137,7 +137,7 @@ public final class OwnLog {
                 Math.max(context.raftState().appliedIndex(), context.raftState().committedIndex()));
         LogId last = log.getLastLogId(true);
         LogTail tail = LogTail.read(log, last.getIndex(), store);
-        if (tail == null || Snapshots.newestIn(storage.folder().resolve("snapshot")) > last.getIndex()) {
+        if (tail == null || DataFiles.newestSnapshot(DataFiles.snapshots(storage.folder())) > last.getIndex()) {
             throw FailureException.unavailable(Cause.STARTING, "the log of " + context.self() + " is changing");
         }
         long now = Math.max(tail.clusterMillis(), clusterMillis.getAsLong());

@@ -20,16 +20,16 @@ class AppliedFileTest {
     void when_theFileIsMissingOrDamaged_then_itNamesNoEntry() throws Exception {
         Path path = Files.createDirectory(raft.resolve("meta")).resolve("applied");
         try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
-            assertEquals(new LogId(0, 0), file.read());
+            assertEquals(new LogId(0, 0), AppliedFile.readAtStart(raft));
 
             file.write(4, 2);
             file.write(9, 3);
-            assertEquals(new LogId(9, 3), file.read());
+            assertEquals(new LogId(9, 3), AppliedFile.readAtStart(raft));
 
             byte[] bytes = Files.readAllBytes(path);
             bytes[7] ^= 2;
             Files.write(path, bytes);
-            assertEquals(new LogId(0, 0), file.read());
+            assertEquals(new LogId(0, 0), AppliedFile.readAtStart(raft));
         }
     }
 
@@ -41,11 +41,11 @@ class AppliedFileTest {
                 Files.createDirectory(raft.resolve("meta")).resolve("applied"), Path.of("/proc/self/mem"));
         assertEquals(new LogId(0, 0), AppliedFile.read(raft));
         try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
-            assertEquals(new LogId(0, 0), file.read());
+            assertEquals(new LogId(0, 0), AppliedFile.readAtStart(raft));
 
             file.write(4, 2);
 
-            assertEquals(new LogId(4, 2), file.read());
+            assertEquals(new LogId(4, 2), AppliedFile.readAtStart(raft));
         }
     }
 

@@ -39,7 +39,7 @@ class RaftMetaTest {
     }
 
     private RaftMeta open(AtomicLong term) {
-        RaftMeta meta = new RaftMeta(folder.toString(), term, new Stopwatch(new ManualScheduler()), () -> isNew);
+        RaftMeta meta = new RaftMeta(folder.getParent(), term, new Stopwatch(new ManualScheduler()), () -> isNew);
         RaftMetaStorageOptions options = new RaftMetaStorageOptions();
         options.setNode(new NodeImpl());
         assertTrue(meta.init(options));
@@ -95,7 +95,7 @@ class RaftMetaTest {
             byte[] wrong = right.clone();
             wrong[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             Files.write(file, wrong);
-            RaftMeta.Vote vote = RaftMeta.read(folder);
+            RaftMeta.Vote vote = RaftMeta.read(folder.getParent());
             assertEquals(7, vote.term(), "bit " + bit);
             assertEquals(CANDIDATE.toString(), vote.candidate(), "bit " + bit);
             assertNotNull(vote.damage(), "bit " + bit);

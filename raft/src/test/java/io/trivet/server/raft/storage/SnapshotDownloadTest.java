@@ -22,6 +22,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
@@ -432,7 +433,7 @@ class SnapshotDownloadTest {
     }
 
     private static Path checkpoint(SnapshotReader snapshot) {
-        return Path.of(snapshot.getPath(), Snapshots.FOLDER);
+        return Path.of(snapshot.getPath(), DataFiles.STORE);
     }
 
     private void requireSame(SnapshotReader offered, SnapshotCopier copier) throws Exception {
@@ -454,7 +455,7 @@ class SnapshotDownloadTest {
             return answer;
         }
         Message message = FileService.getInstance().handleGetFile(request, null);
-        if (request.getFilename().startsWith(Snapshots.FOLDER)
+        if (request.getFilename().startsWith(DataFiles.STORE)
                 && !request.getFilename().endsWith(CheckpointManifest.FILE_NAME)) {
             sent += ((GetFileResponse) message).getData().size();
             loading =
@@ -493,7 +494,7 @@ class SnapshotDownloadTest {
 
         SnapshotReader save() throws Exception {
             SnapshotWriter writer = snapshots.create();
-            Path checkpoint = Path.of(writer.getPath(), Snapshots.FOLDER);
+            Path checkpoint = Path.of(writer.getPath(), DataFiles.STORE);
             store.checkpoint(checkpoint);
             CheckpointManifest.write(checkpoint, "test", Instant.now());
             Snapshots.addFiles(writer, checkpoint);

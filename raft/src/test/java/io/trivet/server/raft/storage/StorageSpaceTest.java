@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Limits;
-import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.Inodes;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
@@ -144,7 +144,7 @@ class StorageSpaceTest {
     void when_aDownloadHasFiles_then_aNewSnapshotGivesNothingBack() throws Exception {
         StorageSpace space = space(20 * MIB);
         look(space, 4);
-        Files.write(Files.createDirectory(DownloadFolder.in(folder)).resolve("part"), new byte[1 << 20]);
+        Files.write(Files.createDirectory(DataFiles.download(folder)).resolve("part"), new byte[1 << 20]);
         assertFalse(space.needsSnapshot(0));
     }
 

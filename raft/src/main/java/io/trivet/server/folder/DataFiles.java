@@ -1,0 +1,184 @@
+package io.trivet.server.folder;
+
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Names the files of a data directory. No other class does. Stateless.
+ *
+ * <pre>
+ * node.json, node.json.copy   which node the directory belongs to: {@link NodeIdentity}
+ * LOCK                        held while a process uses the directory
+ * store/                      the state machine's RocksDB; store.* while a snapshot replaces it
+ * backup/                     the checkpoint of a backup that is being made
+ * raft/
+ *   log/
+ *   meta/raft_meta            the term and the vote
+ *   meta/applied              the last applied entry
+ *   meta/marks                the members' acknowledged positions
+ *   snapshot/snapshot_INDEX/  with a checkpoint in store/
+ *   snapshot/temp/            a snapshot that has no name yet
+ *   snapshot/received/        {@link DownloadFolder}
+ *   snapshot/copied-INDEX     {@link CopyMarker}
+ *   damaged, damaged-KIND     {@link DamageNote}
+ *   repairs.json              {@link RepairHistory}
+ * repair.part/, repair/       {@link RepairFolder}
+ * aside.part/, aside-TIME/    {@link FolderContent}
+ * .trivet-restoring           {@link RestoreMarker}
+ * </pre>
+ */
+public final class DataFiles {
+    /** The store's directory, and that of a snapshot's checkpoint. */
+    public static final String STORE = "store";
+
+    static final String IDENTITY = "node.json";
+    static final String ASIDE = "aside-";
+
+    private static final String SNAPSHOT = "snapshot_"; // JRaft's choice, as are temp and raft_meta
+    private static final String COPIED = "copied-";
+
+    private DataFiles() {}
+
+    // In the data directory
+
+    static Path identity(Path root) {
+        return root.resolve(IDENTITY);
+    }
+
+    static Path identityCopy(Path root) {
+        return root.resolve(IDENTITY + ".copy");
+    }
+
+    /** Also what a crash leaves of a write to either copy. */
+    static boolean isOfIdentity(Path path) {
+        return path.getFileName().toString().matches(Pattern.quote(IDENTITY) + "(\\.copy)?(\\.new)?");
+    }
+
+    public static Path lock(Path root) {
+        return root.resolve("LOCK");
+    }
+
+    public static Path store(Path root) {
+        return root.resolve(STORE);
+    }
+
+    /** Whether a path is the store, or one that was to replace it. */
+    public static boolean isOfStore(Path path) {
+        return (path.getFileName() + ".").startsWith(STORE + ".");
+    }
+
+    static Path backup(Path root) {
+        return root.resolve("backup");
+    }
+
+    static Path raft(Path root) {
+        return root.resolve("raft");
+    }
+
+    static Path partialRepair(Path root) {
+        return root.resolve("repair.part");
+    }
+
+    static Path completeRepair(Path root) {
+        return root.resolve("repair");
+    }
+
+    static Path partialAside(Path root) {
+        return root.resolve("aside.part");
+    }
+
+    static Path restoreMarkerInside(Path root) {
+        return root.resolve(".trivet-restoring");
+    }
+
+    static Path restoreMarkerBeside(Path root) {
+        return root.resolveSibling(".trivet-restoring-" + root.getFileName());
+    }
+
+    // In raft/, or in the directory that a repair makes in its place
+
+    public static Path log(Path raft) {
+        return raft.resolve("log");
+    }
+
+    public static Path meta(Path raft) {
+        return raft.resolve("meta");
+    }
+
+    public static Path snapshots(Path raft) {
+        return raft.resolve("snapshot");
+    }
+
+    /** The three above. */
+    public static List<Path> directories(Path raft) {
+        return List.of(log(raft), meta(raft), snapshots(raft));
+    }
+
+    public static Path vote(Path raft) {
+        return meta(raft).resolve("raft_meta");
+    }
+
+    public static Path applied(Path raft) {
+        return meta(raft).resolve("applied");
+    }
+
+    public static Path marks(Path raft) {
+        return meta(raft).resolve("marks");
+    }
+
+    static Path damage(Path raft) {
+        return raft.resolve("damaged");
+    }
+
+    static Path damage(Path raft, String kind) {
+        return raft.resolve("damaged-" + kind);
+    }
+
+    static Path repairs(Path raft) {
+        return raft.resolve("repairs.json");
+    }
+
+    // In raft/snapshot/, which need not exist
+
+    public static Path snapshot(Path snapshots, long index) {
+        return snapshots.resolve(SNAPSHOT + index);
+    }
+
+    /** The log index of the newest snapshot, 0 without one. */
+    public static long newestSnapshot(Path snapshots) throws IOException {
+        return indexes(snapshots, SNAPSHOT).stream().reduce(0L, Math::max);
+    }
+
+    public static Path checkpoint(Path snapshot) {
+        return snapshot.resolve(STORE);
+    }
+
+    public static Path unnamedSnapshot(Path snapshots) {
+        return snapshots.resolve("temp");
+    }
+
+    public static Path download(Path snapshots) {
+        return snapshots.resolve("received");
+    }
+
+    static Path copyMarker(Path snapshots, long index) {
+        return snapshots.resolve(COPIED + index);
+    }
+
+    /** The indexes of all copy markers. */
+    static List<Long> copyMarkers(Path snapshots) throws IOException {
+        return indexes(snapshots, COPIED);
+    }
+
+    private static List<Long> indexes(Path snapshots, String prefix) throws IOException {
+        return (Disk.exists(snapshots) ? Disk.list(snapshots) : List.<Path>of())
+                .stream()
+                        .map(path -> path.getFileName().toString())
+                        .filter(name -> name.matches(prefix + "[0-9]{1,18}"))
+                        .map(name -> Long.valueOf(name.substring(prefix.length())))
+                        .toList();
+    }
+}
