@@ -2,7 +2,6 @@ package io.trivet.server.backup;
 
 import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity;
@@ -11,6 +10,7 @@ import io.trivet.server.folder.Origin;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.server.raft.RaftBootstrap;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
@@ -299,11 +299,16 @@ public final class Restore {
             int tokens;
             try (Store store = Store.open(folder.store(), config.clusterId(), StoppedNode.STORE)) {
                 tokens = store.tokens().size();
-                RaftBootstrap.make(SystemScheduler.INSTANCE, config, folder.raft(), store, version, digests -> {
-                    if (backup instanceof TrivetBackup own) {
-                        digests.learn(folder.store(), own.file().manifest());
-                    }
-                });
+                KnownDigests digests = new KnownDigests();
+                if (backup instanceof TrivetBackup own) {
+                    digests.learn(folder.store(), own.file().manifest());
+                }
+                RaftBootstrap.make(
+                        config.members().stream().map(NodeConfig.Member::raft).toList(),
+                        folder.raft(),
+                        store,
+                        version,
+                        digests);
             }
             observer.done(Step.BOOTSTRAPPED);
             folder.update(folder.identity().with(State.NEW, origin));

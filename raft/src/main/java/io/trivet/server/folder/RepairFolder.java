@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,16 +35,12 @@ public final class RepairFolder {
         return part;
     }
 
-    /** Puts the new directory in the place of the old one, and adds the repair to its history. */
+    /** Puts the new directory, which is on disk, in the place of the old one, and adds the repair to its history. */
     public Repair commit(Damage damage, String action) throws IOException {
         String aside = FolderContent.freeAside(folder.root()).getFileName().toString();
         Repair repair = new Repair(damage, Instant.now().truncatedTo(ChronoUnit.MILLIS), action, aside);
         RepairHistory.add(folder.raft(), part, repair);
-        try (Stream<Path> tree = Files.walk(part)) {
-            for (Path path : tree.toList()) {
-                Disk.sync(path);
-            }
-        }
+
         Disk.rename(part, complete);
         swap(folder.root().resolve(aside));
         return repair;

@@ -4,9 +4,8 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.storage.JRaftLogStorage;
-import io.trivet.statemachine.disk.Disk;
+import io.trivet.server.raft.storage.NewRaftDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,23 +45,18 @@ final class LogCopy {
     }
 
     /**
-     * Makes a new log in a directory, whose content is deleted.
+     * Replaces the log of a new directory.
      *
      * @param base the last entry of the snapshot, which is committed; index 0 for none
      * @return whether the log is complete. It is empty if the snapshot reaches the last entry
      */
-    boolean write(Path folder, LogId base) throws IOException {
+    boolean write(NewRaftDirectory directory, LogId base) throws IOException {
         used.clear();
         List<LogEntry> next = base.getIndex() >= last.getIndex() ? List.of() : after(base, true);
         if (next.isEmpty() && base.getIndex() < last.getIndex()) {
             return false;
         }
-        Disk.deleteTree(folder);
-        Disk.makeFolders(folder);
-        try (SegmentedLog log = SegmentedLog.open(folder, (index, kind, data) -> {})) {
-            if (base.getIndex() > 0) {
-                log.restart(base.getIndex() + 1);
-            }
+        try (SegmentedLog log = directory.newLog(base.getIndex())) {
             LogId at = base;
             while (!next.isEmpty()) {
                 log.append(next.stream().map(JRaftLogStorage::record).toList());

@@ -15,7 +15,7 @@ import io.trivet.server.folder.RepairFolder;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerTransport;
-import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.NewRaftDirectory;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.server.raft.storage.SnapshotCopy;
 import io.trivet.server.raft.storage.StoredSnapshot;
@@ -54,6 +54,7 @@ public final class Rebuild implements Closeable {
     private final Damage damage;
     private final Remains remains;
     private final Donors donors;
+    private final NewRaftDirectory directory;
     private final Path snapshots;
     private final SnapshotCopy copy;
     private final RepairSpace space;
@@ -90,8 +91,8 @@ public final class Rebuild implements Closeable {
         this.repair = new RepairFolder(folder);
         this.damage = damages.get(0);
         this.donors = new Donors(scheduler, config, folder, transport);
-        this.snapshots = DataFiles.snapshots(repair.part());
-        Disk.makeFolders(snapshots);
+        this.directory = new NewRaftDirectory(repair.part());
+        this.snapshots = directory.snapshots();
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
         this.remains = Remains.of(folder.raft(), damages, folder.damage().read().lastIndex());
         this.own = remains.snapshot();
@@ -159,11 +160,11 @@ public final class Rebuild implements Closeable {
                     sources(plan, reports), plan.last(), remains.promises().applied());
             for (StoredSnapshot base :
                     Stream.of(own, received).filter(Objects::nonNull).toList()) {
-                if (log.write(DataFiles.log(repair.part()), base.id())) {
+                if (log.write(directory, base.id())) {
                     return new Prepared(complete(plan, base, log), base);
                 }
             }
-            if (log.write(DataFiles.log(repair.part()), new LogId(0, 0))) {
+            if (log.write(directory, new LogId(0, 0))) {
                 return new Prepared(complete(plan, null, log), null);
             }
         }
@@ -291,18 +292,18 @@ public final class Rebuild implements Closeable {
 
     /** A vote for itself keeps it from voting for another in a term in which it may have voted. */
     private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
-        Disk.makeFolders(DataFiles.meta(repair.part()));
+
         long term = Math.max(plan.term(), Math.max(plan.last().getTerm(), snapshotTerm));
         RaftMeta.Vote vote = remains.promises().vote();
         String candidate = plan.keepsVote() && vote != null && vote.term() == term
                 ? vote.candidate()
                 : PeerIds.of(config.self().raft()).toString();
-        RaftMeta.write(repair.part(), term, candidate);
-        AppliedFile.write(repair.part(), plan.applied());
+
         MarksFile.read(
                         folder.raft(),
                         Objects.requireNonNull(folder.identity().formation()).id())
                 .write(repair.part());
+        directory.finish(term, candidate, plan.applied());
     }
 
     /** Deletes what it has made, as the node goes on with its old data. */

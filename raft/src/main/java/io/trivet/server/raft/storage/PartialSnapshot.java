@@ -1,8 +1,10 @@
 package io.trivet.server.raft.storage;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RemotingException;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.CopyMarker;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -63,13 +65,16 @@ final class PartialSnapshot {
     /**
      * Receives what is missing of a snapshot, and deletes what belongs to others. Writes no byte unless the rest fits.
      *
+     * @param meta the leader's description of it
      * @param own has files that need not be sent
+     * @return the directory of the complete snapshot, which has no name yet
      * @throws NoSpaceException when the rest does not fit on the disk
      * @throws RemotingException when the leader does not send the rest
      * @throws DamagedException when what it sends is damaged
      */
-    CheckpointManifest receive(LeaderSnapshot leader, OwnSnapshot own)
+    Path receive(LeaderSnapshot leader, SnapshotMeta meta, OwnSnapshot own)
             throws IOException, RemotingException, InterruptedException {
+        SnapshotChecksum.verify(meta, folder);
         byte[] manifestBytes = leader.manifest();
         CheckpointManifest manifest = CheckpointManifest.decode(manifestBytes, folder);
         loading = new Loading(0, manifest.partBytes());
@@ -89,7 +94,7 @@ final class PartialSnapshot {
             gate.requireSpace(loading, missingFiles); // another program may have filled the disk since the last part
             throw e;
         }
-        return manifest;
+        return finish(meta, manifest);
     }
 
     /** Takes the files that this node's own snapshot has, and returns those that the leader has to send. */
@@ -166,11 +171,14 @@ final class PartialSnapshot {
     }
 
     /**
-     * Moves a snapshot that has arrived as a whole into a folder, which is made and synced. JRaft deletes the previous snapshot
-     * as soon as it has this one, and does not sync this subfolder.
+     * Makes what has arrived the unnamed snapshot, and syncs it: the previous snapshot is deleted as soon as this one has its name.
      */
-    void moveTo(Path checkpoint, CheckpointManifest manifest) throws IOException {
-        CopyMarker.add(Disk.parent(folder), manifest.index());
+    private Path finish(SnapshotMeta meta, CheckpointManifest manifest) throws IOException {
+        Path snapshots = Disk.parent(folder);
+        Path unnamed = DataFiles.unnamedSnapshot(snapshots);
+        Path checkpoint = DataFiles.checkpoint(unnamed);
+        CopyMarker.add(snapshots, manifest.index());
+        Disk.deleteTree(unnamed);
         Disk.makeFolders(checkpoint);
         for (Part part : manifest.parts()) {
             Files.move(file(part), checkpoint.resolve(part.name()));
@@ -178,7 +186,9 @@ final class PartialSnapshot {
         Files.move(folder.resolve(CheckpointManifest.FILE_NAME), checkpoint.resolve(CheckpointManifest.FILE_NAME));
         Disk.syncFolder(checkpoint);
         Disk.deleteTree(folder);
+        StoredSnapshot.describe(unnamed, meta, manifest);
         loggedAt = 0;
+        return unnamed;
     }
 
     /** Deletes everything if the snapshot is not newer than an index. */

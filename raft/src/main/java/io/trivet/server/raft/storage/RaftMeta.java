@@ -37,6 +37,9 @@ public final class RaftMeta implements RaftMetaStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftMeta.class);
 
+    /** The candidate of a node that has not voted in its term. */
+    public static final String NO_VOTE = PeerId.emptyPeer().toString();
+
     private static final int SECOND_COPY = 4 << 10;
     private static final byte[] TYPE = "jraft.StablePBMeta".getBytes(StandardCharsets.US_ASCII);
 
@@ -71,15 +74,7 @@ public final class RaftMeta implements RaftMetaStorage {
     public record Vote(
             long term, String candidate, @Nullable String damage) {}
 
-    /**
-     * Sets the term of a node that does not run, and has not voted in that term. On disk when this returns.
-     *
-     */
-    public static void write(Path raft, long term) throws IOException {
-        write(raft, term, PeerId.emptyPeer().toString());
-    }
-
-    /** The same with a vote. */
+    /** Sets the term and the vote of a node that does not run. On disk when this returns. */
     public static void write(Path raft, long term, String candidate) throws IOException {
         Disk.replace(DataFiles.vote(raft), encodeBoth(term, candidate));
     }

@@ -8,7 +8,6 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.PeerTransport;
-import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,18 +61,16 @@ public final class SnapshotCopy {
         LeaderSnapshot offered = new LeaderSnapshot(
                 scheduler, uri, (request, timeout) -> transport.getFile(member, request, Duration.ofMillis(timeout)));
         Path before = DataFiles.snapshot(snapshots, DataFiles.newestSnapshot(snapshots));
-        Path unnamed = DataFiles.unnamedSnapshot(snapshots);
+
         try {
             SnapshotMeta meta = offered.meta();
-            SnapshotChecksum.verify(meta, unnamed);
+
             if (last != null && meta.getLastIncludedIndex() <= last.id().getIndex()) {
                 return last;
             }
-            CheckpointManifest manifest = partial.receive(offered, OwnSnapshot.in(DataFiles.checkpoint(before)));
-            Disk.deleteTree(unnamed);
-            partial.moveTo(DataFiles.checkpoint(unnamed), manifest);
+            Path unnamed = partial.receive(offered, meta, OwnSnapshot.in(DataFiles.checkpoint(before)));
             Disk.deleteTree(before);
-            StoredSnapshot.complete(unnamed, meta, manifest);
+            Disk.rename(unnamed, DataFiles.snapshot(snapshots, meta.getLastIncludedIndex()));
             return StoredSnapshot.newestIn(snapshots);
         } catch (DownloadGate.NoSpaceException e) {
             return null;

@@ -5,16 +5,12 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.storage.DownloadGate.NoSpaceException;
-import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -121,16 +117,8 @@ final class SnapshotDownload extends SnapshotCopier {
 
     private void receive() throws IOException, RemotingException, InterruptedException {
         SnapshotMeta meta = leader.meta();
-        CheckpointManifest manifest = partial.receive(leader, folders.own());
-        SnapshotWriter writer = folders.create(true);
-        if (writer == null) {
-            throw new IOException("its folder cannot be made");
-        }
-        Path checkpoint = Path.of(writer.getPath(), DataFiles.STORE);
-        partial.moveTo(checkpoint, manifest);
-        Snapshots.addFiles(writer, checkpoint);
-        writer.saveMeta(meta);
-        writer.close();
+        partial.receive(leader, meta, folders.own());
+        folders.nameReceived();
         if (folders.getLastSnapshotIndex() != meta.getLastIncludedIndex()) { // JRaft would load the one before
             throw new IOException("its folder cannot be renamed");
         }

@@ -73,6 +73,15 @@ final class SnapshotFolders extends LocalSnapshotStorage {
                 };
     }
 
+    /** Has JRaft name the snapshot that has arrived, and delete the previous one. */
+    void nameReceived() throws IOException {
+        SnapshotWriter described = super.create(false);
+        if (described == null) {
+            throw new IOException("its description cannot be read");
+        }
+        described.close();
+    }
+
     @Override
     public @Nullable SnapshotReader open() {
         SnapshotReader reader = super.open();

@@ -7,7 +7,9 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
+import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
@@ -20,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -113,15 +116,23 @@ public record StoredSnapshot(Path folder, LogId id, CheckpointManifest manifest)
         return e;
     }
 
-    /** Makes a directory with a checkpoint a snapshot, and gives it its name. No snapshot may have that name. */
-    static void complete(Path unnamed, SnapshotMeta meta, CheckpointManifest manifest) throws IOException {
+    /** Makes a directory with a checkpoint the snapshot with which a cluster begins. */
+    public static void describe(Path unnamed, long term, List<Address> voters, CheckpointManifest manifest)
+            throws IOException {
+        SnapshotMeta.Builder meta =
+                SnapshotMeta.newBuilder().setLastIncludedIndex(manifest.index()).setLastIncludedTerm(term);
+        voters.forEach(voter -> meta.addPeers(PeerIds.of(voter).toString()));
+        describe(unnamed, meta.build(), manifest);
+    }
+
+    /** Makes a directory with a checkpoint a snapshot, which lacks only its name. */
+    static void describe(Path unnamed, SnapshotMeta meta, CheckpointManifest manifest) throws IOException {
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
         table.setMeta(SnapshotChecksum.addTo(meta));
         names(manifest).forEach(name -> table.addFile(name, LocalFileMeta.getDefaultInstance()));
         if (!table.saveToFile(unnamed.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())) {
             throw new IOException("cannot write the snapshot in " + unnamed);
         }
-        Disk.rename(unnamed, DataFiles.snapshot(Disk.parent(unnamed), meta.getLastIncludedIndex()));
     }
 
     public Path file(Part part) {

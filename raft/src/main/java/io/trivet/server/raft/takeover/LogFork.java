@@ -77,7 +77,7 @@ public final class LogFork {
      * Formation#firstTerm}.
      */
     private static void append(DataFolder folder, Formation formation, Takeover takeover) throws IOException {
-        RaftMeta.write(folder.raft(), takeover.term());
+        RaftMeta.write(folder.raft(), takeover.term(), RaftMeta.NO_VOTE);
         try (SegmentedLog log = SegmentedLog.open(DataFiles.log(folder.raft()), (index, kind, data) -> {})) {
             long next = log.lastIndex() + 1;
             while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {

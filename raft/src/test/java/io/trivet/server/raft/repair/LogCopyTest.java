@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.storage.NewRaftDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class LogCopyTest {
 
     /** Null if the copy is not complete. */
     private String copy(LogId base, LogId last, LogId applied, LogCopy.Source... sources) throws IOException {
-        if (!new LogCopy(List.of(sources), last, applied).write(folder.resolve("log"), base)) {
+        if (!new LogCopy(List.of(sources), last, applied).write(new NewRaftDirectory(folder), base)) {
             return null;
         }
         try (SegmentedLog log = SegmentedLog.forReading(folder.resolve("log"))) {
