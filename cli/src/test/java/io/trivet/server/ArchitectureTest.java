@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.server.raft.storage.JRaftGlobals;
+import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;

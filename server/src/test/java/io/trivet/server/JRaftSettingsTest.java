@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.util.Utils;
 import io.trivet.server.config.ConfigLoader;
-import io.trivet.server.raft.storage.JRaftGlobals;
+import io.trivet.server.raft.snapshot.Snapshots;
 import io.trivet.testing.JavaProcess;
 import java.io.BufferedReader;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class JRaftSettingsTest {
         try (BufferedReader out = process.inputReader()) {
             List<String> lines = out.lines().toList();
             assertEquals(0, process.waitFor(), lines::toString);
-            assertTrue(lines.contains("buffer " + JRaftGlobals.SNAPSHOT_PART_BYTES), lines::toString);
+            assertTrue(lines.contains("buffer " + Snapshots.PART_BYTES), lines::toString);
         }
     }
 

@@ -2,6 +2,7 @@ package io.trivet.server.folder;
 
 import io.trivet.statemachine.command.Member;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,5 +50,20 @@ public record Formation(
     /** The term of this formation's first entry. Entries of lower terms are of its predecessors, and so are the members that they name. */
     public long firstTerm() {
         return takeover == null ? 0 : takeover.term() - 1;
+    }
+
+    /**
+     * The Raft group's name. Each pair of cluster id and formation has its own, and JRaft refuses messages of other
+     * groups. So members of two clusters, or of one cluster before and after a restore, never mix, whatever their
+     * addresses.
+     */
+    public String groupId(String clusterId) {
+        StringBuilder name = new StringBuilder("trivet-").append(id).append('-');
+        for (int i = 0; i < clusterId.length(); i++) {
+            char c = clusterId.charAt(i);
+            boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';
+            name.append(plain ? String.valueOf(c) : String.format(Locale.ROOT, "_%02X", (int) c));
+        }
+        return name.toString();
     }
 }

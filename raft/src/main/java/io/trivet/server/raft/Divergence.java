@@ -1,14 +1,13 @@
 package io.trivet.server.raft;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.core.AppliedIndex;
-import com.alipay.sofa.jraft.core.NodeLog;
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.node.RaftLog;
+import io.trivet.server.raft.node.RaftNode;
+import io.trivet.server.raft.peer.DivergenceCheck;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -25,7 +24,7 @@ final class Divergence implements DivergenceCheck.Log {
 
     private static final Logger LOG = LoggerFactory.getLogger(Divergence.class);
 
-    private final LogManager log;
+    private final RaftLog log;
     private final RaftStorage storage;
     private final Store store;
     private final DataFolder folder;
@@ -35,18 +34,18 @@ final class Divergence implements DivergenceCheck.Log {
     private final AtomicLong applied;
 
     /**
-     * @param jraft has started, and receives no message yet
+     * @param node has started, and receives no message yet
      * @param leaveRaft has this node take no further part in Raft, and serve no linearizable read
      */
     Divergence(
-            Node jraft,
+            RaftNode node,
             RaftStorage storage,
             AppliedFile noted,
             Store store,
             DataFolder folder,
             Runnable leaveRaft,
             FatalErrorHandler fatal) {
-        this.log = NodeLog.of(jraft);
+        this.log = node.log();
         this.storage = storage;
         this.noted = noted;
         this.store = store;
@@ -54,7 +53,7 @@ final class Divergence implements DivergenceCheck.Log {
         this.leaveRaft = leaveRaft;
         this.fatal = fatal;
         this.applied = new AtomicLong(store.appliedIndex());
-        new AppliedIndex(jraft).listen(index -> applied.accumulateAndGet(index, Math::max));
+        node.onApplied(index -> applied.accumulateAndGet(index, Math::max));
     }
 
     DivergenceCheck check() {
@@ -73,16 +72,16 @@ final class Divergence implements DivergenceCheck.Log {
 
     @Override
     public long lastIndex() {
-        return log.getLastLogIndex();
+        return log.lastIndex();
     }
 
     @Override
     public long term(long index) {
-        return log.getTerm(index);
+        return log.term(index);
     }
 
     @Override
-    public @Nullable LogEntry entry(long index) {
+    public @Nullable RaftEntry entry(long index) {
         return storage.log().soundEntry(index);
     }
 

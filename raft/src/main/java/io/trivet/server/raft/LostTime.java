@@ -1,9 +1,8 @@
 package io.trivet.server.raft;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Proposal;
@@ -47,20 +46,19 @@ final class LostTime {
         Deque<Time> times = new ArrayDeque<>();
         long applied = store.appliedIndex();
         for (long index = applied; index > applied - MAX_ENTRIES; index--) {
-            LogEntry entry = JRaftLogStorage.decode(log.read(index));
-            if (entry == null
-                    || entry.isCorrupted()
-                    || (index == applied && entry.getId().getTerm() != store.appliedTerm())) {
+            RaftEntry entry = EntryCodec.decode(log.read(index));
+            if (entry == null || (index == applied && entry.id().term() != store.appliedTerm())) {
+
                 break; // the log does not have what the store has applied
-            } else if (entry.getType() != EntryType.ENTRY_TYPE_DATA) {
+            } else if (entry.proposal() == null) {
                 continue;
             }
-            Proposal proposal = ProposalCodec.decode(entry.getData());
+            Proposal proposal = ProposalCodec.decode(entry.proposal());
             if (proposal.clusterMillis() > 0) {
                 if (!(proposal.writes().get(0).command() instanceof Command.Compact)) {
                     break;
                 }
-                times.push(new Time(proposal.clusterMillis(), entry.getId().getTerm()));
+                times.push(new Time(proposal.clusterMillis(), entry.id().term()));
             }
         }
         return times;

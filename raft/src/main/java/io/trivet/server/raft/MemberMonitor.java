@@ -7,7 +7,7 @@ import io.trivet.server.raft.membership.LagMonitor;
 import io.trivet.server.raft.membership.Proposer;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
-import io.trivet.server.raft.storage.SnapshotSchedule;
+import io.trivet.server.raft.snapshot.SnapshotSchedule;
 import io.trivet.statemachine.command.Command;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +67,7 @@ final class MemberMonitor implements Runnable {
         if (!isEstablished) {
             space.reset();
         }
-        if (!context.jraft().isLeader(false)) {
+        if (!context.node().isLeader()) {
             lag.reset();
             snapshots.reset();
             metrics.reset();

@@ -1,14 +1,13 @@
 package io.trivet.server.raft;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.log.SalvagedLog;
 import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.storage.AppliedFile;
-import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.Entry;
@@ -72,18 +71,18 @@ public final class OfflineLog {
      * @param committed the last entry that the node has applied
      * @throws IOException as {@link #replay}
      */
-    static void recover(Path raft, LogId committed, Store store) throws IOException {
+    static void recover(Path raft, EntryId committed, Store store) throws IOException {
         long before = store.appliedIndex();
-        boolean isBehind = committed.getIndex() > before;
+        boolean isBehind = committed.index() > before;
         if (!isBehind && !(LostTime.isPossible(store) && SegmentedLog.exists(DataFiles.log(raft)))) {
             return;
         }
         try (SegmentedLog records = SegmentedLog.forReading(DataFiles.log(raft))) {
             LostTime.restore(records, store);
-            LogEntry entry = JRaftLogStorage.decode(records.read(committed.getIndex()));
-            if (isBehind && entry != null && entry.getId().equals(committed)) {
+            RaftEntry entry = EntryCodec.decode(records.read(committed.index()));
+            if (isBehind && entry != null && entry.id().equals(committed)) {
                 long covered = Math.max(loadSnapshot(raft, store), store.appliedIndex());
-                replay(records, covered, committed.getIndex(), store);
+                replay(records, covered, committed.index(), store);
                 LOG.info("applied the entries after index {} again, up to revision {}", before, store.revision());
             }
         }
@@ -123,13 +122,13 @@ public final class OfflineLog {
         List<Entry> batch = new ArrayList<>();
         int bytes = 0;
         for (long index = first; index <= last; index++) {
-            LogEntry entry = JRaftLogStorage.decode(log.read(index));
-            if (entry == null || entry.isCorrupted()) {
+            RaftEntry entry = EntryCodec.decode(log.read(index));
+            if (entry == null) {
                 throw new IOException("the raft log is damaged at index " + index);
             }
-            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
-                batch.add(new Entry(index, entry.getId().getTerm(), entry.getData()));
-                bytes += entry.getData().remaining();
+            if (entry.proposal() != null) {
+                batch.add(new Entry(index, entry.id().term(), entry.proposal()));
+                bytes += entry.proposal().remaining();
             }
             if (batch.size() >= MAX_BATCH_ENTRIES || bytes >= MAX_BATCH_BYTES || index == last) {
                 store.apply(batch, place -> false);

@@ -1,11 +1,11 @@
 package io.trivet.server.raft;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.NewRaftDirectory;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
@@ -50,6 +50,6 @@ public final class RaftBootstrap {
         Disk.rename(unnamed, DataFiles.snapshot(directory.snapshots(), manifest.index()));
         directory.newLog(manifest.index()).close();
         // Elections continue above the terms of the old cluster, so that the later of two records has the higher term.
-        directory.finish(Math.max(FIRST_TERM, store.appliedTerm()), RaftMeta.NO_VOTE, new LogId(0, 0));
+        directory.finish(Math.max(FIRST_TERM, store.appliedTerm()), RaftMeta.NO_VOTE, EntryId.NONE);
     }
 }

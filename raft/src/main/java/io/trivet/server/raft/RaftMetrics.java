@@ -8,8 +8,8 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.snapshot.Snapshots;
 import io.trivet.server.raft.storage.RaftStorage;
-import io.trivet.server.raft.storage.Snapshots;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class RaftMetrics {
     }
 
     /** Registers gauges that read the node's state at each scrape. */
-    void register(RaftContext context, RaftStorage storage, Store store) {
+    void register(RaftContext context, RaftStorage storage, Snapshots snapshots, Store store) {
         Leadership leadership = context.leadership();
         CachedRaftState raftState = context.raftState();
         metrics.gauge("trivet.raft.term", "The term, as far as this node knows", leadership, Leadership::term);
@@ -60,10 +60,7 @@ final class RaftMetrics {
                 DataFiles.log(storage.folder()),
                 RaftMetrics::bytes);
         metrics.gauge(
-                "trivet.snapshot.index",
-                "The log index of the newest Raft snapshot",
-                storage.snapshots(),
-                Snapshots::lastIndex);
+                "trivet.snapshot.index", "The log index of the newest Raft snapshot", snapshots, Snapshots::lastIndex);
         register(storage.space());
     }
 

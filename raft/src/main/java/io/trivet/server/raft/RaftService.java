@@ -1,7 +1,5 @@
 package io.trivet.server.raft;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.core.AppliedIndex;
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
@@ -14,6 +12,9 @@ import io.trivet.server.raft.check.CheckSchedule;
 import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
+import io.trivet.server.raft.jraft.JRaftNode;
+import io.trivet.server.raft.jraft.JRaftParts;
+import io.trivet.server.raft.jraft.LogApplier;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.ClusterLevel;
@@ -22,25 +23,28 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.RemovalMonitor;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftLog;
+import io.trivet.server.raft.peer.DivergenceCheck;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.Position;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
+import io.trivet.server.raft.snapshot.SnapshotSchedule;
 import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.server.raft.storage.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftStorage;
-import io.trivet.server.raft.storage.SnapshotSchedule;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.LogFork;
 import io.trivet.server.raft.takeover.OwnLog;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.ClusterClock;
-import io.trivet.server.raft.write.JRaftSender;
-import io.trivet.server.raft.write.LogApplier;
 import io.trivet.server.raft.write.QueueMetrics;
+import io.trivet.server.raft.write.RaftSender;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
@@ -154,7 +158,8 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
         private final MemberNetwork network;
         private final RaftStorage storage;
         private final PeerService peers;
-        private @Nullable JRaftGroup group;
+        private final RaftSnapshots snapshots;
+        private @Nullable JRaftNode group;
         private @Nullable Elections elections;
         private @Nullable Takeovers takeovers;
         private @Nullable Soundness soundness;
@@ -184,8 +189,9 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             appliedFile = new AppliedFile(scheduler, folder.raft());
             peers = new PeerService(config, folder);
             network = new MemberNetwork(scheduler, config, clients, tls, peers);
-            storage = RaftStorage.open(
-                    scheduler, config.limits(), folder.raft(), store, version, network.replication(), metrics);
+            storage = new RaftStorage(
+                    scheduler, config.limits(), folder.raft(), store, new DiskHealth(scheduler), metrics);
+            snapshots = new RaftSnapshots(scheduler, storage, store, version, metrics);
         }
 
         RaftService start(Position position, Consumer<String> waiting) throws IOException, InterruptedException {
@@ -195,9 +201,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             network.listen();
             memberThread.execute(new ReachableCheck(config));
             Members members = ClusterJoin.join(scheduler, config, folder, store, network.transport(), waiting);
-            String groupId =
-                    JRaftOptions.groupId(config.clusterId(), members.formation().id());
-            JRaftGlobals.prepareGroup(groupId);
+            String groupId = members.formation().groupId(config.clusterId());
             network.transport().admitted(groupId);
             peers.admitted(groupId);
             MarkExchange marks = new MarkExchange(
@@ -233,27 +237,42 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             LogApplier applier = new LogApplier(
                     scheduler,
                     (index, term) -> {
-                        storage.awaitSynced(index, term);
+                        storage.log().awaitSynced(index, term);
                         storage.health().apply().start();
                         appliedFile.write(index, term);
                     },
                     storage.health().apply(),
                     store,
-                    storage.snapshots(),
+                    snapshots.own(),
                     leadership,
                     applied,
                     fatal,
                     storage.metrics());
-            JRaftGroup started =
-                    new JRaftGroup(config, groupId, members.firstVoters(), applier, storage, network.rpcServer());
-            group = started;
-            Node jraft = started.start(store, folder);
-            storage.started(jraft);
+            EntryId stored = new EntryId(
+                    store.appliedIndex(), store.appliedTerm()); // a node that runs may apply entries at once
+            JRaftNode jraft = JRaftNode.start(
+                    scheduler,
+                    config,
+                    groupId,
+                    members.firstVoters(),
+                    applier,
+                    new JRaftParts(storage, snapshots, network, marks::acknowledged));
+            group = jraft;
+            requireInLog(stored, jraft.log());
             RaftContext context = RaftContext.open(
-                    scheduler, config, jraft, network.transport(), members, leadership, store, version, storage);
-            AppliedIndex appliedIndex = new AppliedIndex(jraft);
-            Runnable reportApplied = () -> progress.raftApplied(appliedIndex.get());
-            appliedIndex.listen(index -> {
+                    scheduler,
+                    config,
+                    jraft,
+                    network.transport(),
+                    members,
+                    leadership,
+                    store,
+                    version,
+                    storage,
+                    snapshots);
+
+            Runnable reportApplied = () -> progress.raftApplied(jraft.appliedIndex());
+            jraft.onApplied(index -> {
                 if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
                     timer.execute(reportApplied);
                 }
@@ -261,7 +280,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             timer.execute(reportApplied);
 
             QueueMetrics queueMetrics = new QueueMetrics(metrics);
-            JRaftSender sender = new JRaftSender(context, store, clock, queueMetrics);
+            RaftSender sender = new RaftSender(context, store, clock, queueMetrics);
             ClusterLevel level = new ClusterLevel(scheduler, store, leadership, context.probe(), sender);
             WriteQueue writes = new WriteQueue(
                     scheduler,
@@ -291,18 +310,23 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                 network.isolate();
             };
             network.giveDataTo(context::mayHaveData);
-            ReplicaCheck check = sound.start(context, admin, isolate, fatal, metrics);
+            ReplicaCheck check = sound.start(context, snapshots, admin, isolate, fatal, metrics);
             DivergenceCheck divergence =
                     new Divergence(jraft, storage, appliedFile, store, folder, leaveRaft, fatal).check();
             RaftGuards guards = new RaftGuards(
                     divergence::accepts,
                     divergence::accepts,
-                    storage.snapshots().offers()::maySend,
+                    snapshots.own().offers()::maySend,
                     marks::mayVoteFor,
+                    marks::mayAskForVote,
                     storage::waitsForVote);
 
             // Only after the checks above may this node vote and acknowledge entries.
-            Elections begun = Elections.open(config.raft(), context, storage, network.leaderConnection());
+            Elections begun = Elections.open(
+                    config.raft(),
+                    context,
+                    jraft.voter(storage, network.leaderConnection()),
+                    network.leaderConnection());
             elections = begun;
             network.takePartInRaft(
                     rpcThreads, begun, guards, members.formation().firstTerm());
@@ -313,16 +337,17 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
             timer.every(KEEP_ALIVE, network::keepAlive);
             timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, folder, timer, fatal));
-            SnapshotSchedule snapshots = storage.schedule(jraft, config.raft());
+            SnapshotSchedule schedule = new SnapshotSchedule(
+                    scheduler, jraft::snapshot, store, snapshots.own(), storage, storage.space(), config.raft());
             timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
                 reportApplied.run(); // JRaft does not tell how far a received snapshot has brought it
                 if (ownLog.beginsWithOldCluster()) {
-                    snapshots.request();
+                    schedule.request();
                 }
-                snapshots.run();
+                schedule.run();
             });
             RaftMetrics raftMetrics = new RaftMetrics(metrics);
-            raftMetrics.register(context, storage, store);
+            raftMetrics.register(context, storage, snapshots.own(), store);
             context.behind().start(reads::staleness);
             timer.every(MemberMonitor.INTERVAL, new BehindMetrics(context, metrics));
             LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
@@ -333,7 +358,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
                             sender,
                             level,
                             lag,
-                            snapshots,
+                            schedule,
                             new CheckSchedule(scheduler, check, sender)::update,
                             raftMetrics,
                             timer));
@@ -347,11 +372,20 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
          * Has a new leader append an entry with its clock, which changes nothing. Two leaders of one term would otherwise have equal logs
          * until a client writes, and {@link DivergenceCheck} could not tell them apart. A cluster's first term has the entry with its level.
          */
-        private void signTerm(Leadership leadership, JRaftSender sender) {
+        private void signTerm(Leadership leadership, RaftSender sender) {
             if (leadership.isEstablished() && store.appliedIndex() > 0) {
                 sender.proposeHere(
                         new Command.Compact(0), Deadline.after(config.raft().electionTimeout(), scheduler));
             }
+        }
+
+        private void requireInLog(EntryId applied, RaftLog log) {
+            new Position(0, log.lastIndex()).requireReaches(applied.index());
+            if (applied.index() >= log.firstIndex() && log.term(applied.index()) == 0) {
+                throw new IllegalStateException("the entry " + applied.index() + " of the raft log cannot be read");
+            } else if (applied.index() >= log.firstIndex() && log.term(applied.index()) != applied.term()) {
+                throw folder.divergence();
+            } // releases up to 0.5.0 let a leader replace such entries
         }
 
         /** Everything that starts later reads members, tokens, revision and time from the store. */
@@ -393,9 +427,11 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
             }
             network.stopListening();
             memberThread.close();
-            storage.close();
             if (group != null) {
                 group.close();
+            } else {
+                storage.close();
+                snapshots.own().stop();
             }
             appliedFile.close();
             network.close();
@@ -450,7 +486,7 @@ public final class RaftService implements ClusterContact, SpaceLeft, AutoCloseab
 
     /** Those of the store's files, as the snapshots have computed them. */
     public KnownDigests digests() {
-        return resources.storage.snapshots().digests();
+        return resources.snapshots.own().digests();
     }
 
     @Override

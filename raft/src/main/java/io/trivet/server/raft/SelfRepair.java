@@ -194,9 +194,7 @@ public final class SelfRepair {
 
     private @Nullable Repair rebuild(List<Damage> damages, PeerService peers, MemberNetwork members, Standing standing)
             throws IOException, InterruptedException {
-        String group = JRaftOptions.groupId(
-                config.clusterId(),
-                Objects.requireNonNull(folder.identity().formation()).id());
+        String group = Objects.requireNonNull(folder.identity().formation()).groupId(config.clusterId());
         ExecutorService donations = scheduler.pool("trivet-donor", 1);
         tell(REPAIRS + ", and reads what is left of its data");
         try (TimerThread progress = scheduler.timer("trivet-repair");

@@ -1,7 +1,5 @@
 package io.trivet.server.raft;
 
-import com.alipay.sofa.jraft.core.NodeLog;
-import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.folder.Damage;
@@ -14,11 +12,13 @@ import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.check.Scrubber;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.RaftLog;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.Position;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
@@ -59,8 +59,7 @@ final class Soundness implements AutoCloseable {
         this.marks = marks;
         this.threads = scheduler.pool("trivet-donor", 2);
         peers.answer(PeerRequest.Kind.MARKS, marks::answer);
-        storage.listen(marks::acknowledged);
-        storage.askForVotes(marks::mayAskForVote);
+
         storage.health().whenDamaged(folder.damage()::add);
     }
 
@@ -70,7 +69,12 @@ final class Soundness implements AutoCloseable {
      * @param isolate has this node take no further part in Raft, and serve no linearizable read
      */
     ReplicaCheck start(
-            RaftContext context, ClusterAdmin admin, Runnable isolate, FatalErrorHandler fatal, Metrics metrics)
+            RaftContext context,
+            RaftSnapshots snapshots,
+            ClusterAdmin admin,
+            Runnable isolate,
+            FatalErrorHandler fatal,
+            Metrics metrics)
             throws IOException {
         folder.damage().track(storage.logFiles()::lastIndex);
         Consumer<Damage> stop = damage -> {
@@ -82,7 +86,7 @@ final class Soundness implements AutoCloseable {
             });
         };
         marks.start(
-                new Running(context, storage, store, NodeLog.of(context.jraft())),
+                new Running(context, storage, store, context.node().log()),
                 detail -> stop.accept(Damage.of(Damage.Kind.FORGOTTEN, detail)));
         context.leadership().onFollowing((leader, term) -> marks.acknowledged(leader, term, 0));
         Scrubber scrubber = new Scrubber(folder, store, storage);
@@ -104,7 +108,7 @@ final class Soundness implements AutoCloseable {
         Repair repair = lastRepair();
         context.status().tell(started::state, repair);
         RepairMetrics.register(metrics, scrubber, started, repair);
-        peers.donate(Donor.of(context, storage, store, marks), threads);
+        peers.donate(Donor.of(context, storage, snapshots, store, marks), threads);
         return started;
     }
 
@@ -121,12 +125,12 @@ final class Soundness implements AutoCloseable {
         }
     }
 
-    private record Running(RaftContext context, RaftStorage storage, Store store, LogManager log)
+    private record Running(RaftContext context, RaftStorage storage, Store store, RaftLog log)
             implements MarkExchange.Self {
         /** The store has a snapshot of the leader before the log knows of it. The term is read last: a later one may cut the log. */
         @Override
         public Position position() {
-            long lastIndex = Math.max(log.getLastLogIndex(), store.appliedIndex());
+            long lastIndex = Math.max(log.lastIndex(), store.appliedIndex());
             return new Position(storage.term(), lastIndex);
         }
 

@@ -3,10 +3,6 @@ package io.trivet.server.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.entity.NodeId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -19,12 +15,15 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.Proposer;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerCodec;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.TestMembers;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
+import io.trivet.server.raft.snapshot.SnapshotSchedule;
+import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -61,7 +60,7 @@ class MemberMonitorTest {
     private final BlockingQueue<Command> proposed = new LinkedBlockingQueue<>();
     private final BlockingQueue<Runnable> forLag = new LinkedBlockingQueue<>();
     private volatile String shortage = "";
-    private boolean leads = true;
+    private final PlayedNode node = new PlayedNode(SELF);
     private Store store;
     private RaftContext context;
     private MemberMonitor monitor;
@@ -85,9 +84,11 @@ class MemberMonitorTest {
                         new Member("n2", "two", other.toString(), "127.0.0.1:3")));
         Members members = new Members(store, formation, "one", config);
         Metrics metrics = new Metrics();
-        RaftStorage storage = RaftStorage.open(clock, config.limits(), folder, store, "test", null, metrics);
+        RaftStorage storage = new RaftStorage(clock, config.limits(), folder, store, new DiskHealth(clock), metrics);
+        RaftSnapshots snapshots = new RaftSnapshots(clock, storage, store, "test", metrics);
+        node.leads = true;
         context = RaftContext.open(
-                clock, config, new PlayedNode(), network.transport, members, leadership, store, "test", storage);
+                clock, config, node, network.transport, members, leadership, store, "test", storage, snapshots);
         Proposer proposer = (command, deadline) -> {
             proposed.add(command);
             return CompletableFuture.failedFuture(new IllegalStateException("it is not applied"));
@@ -97,7 +98,8 @@ class MemberMonitorTest {
                 proposer,
                 new ClusterLevel(clock, store, leadership, context::ask, proposer),
                 new LagMonitor(1, network.transport),
-                storage.schedule(context.jraft(), config.raft()),
+                new SnapshotSchedule(
+                        clock, done -> {}, store, snapshots.own(), storage, storage.space(), config.raft()),
                 found -> {},
                 new RaftMetrics(metrics),
                 forLag::add);
@@ -141,8 +143,8 @@ class MemberMonitorTest {
         monitor.run();
         awaitProposal(RAISE);
 
-        leads = false;
-        leadership.stopped(Status.OK());
+        node.leads = false;
+        leadership.stopped(Leadership.End.LOSS, "another leads");
         monitor.run();
         leadership.started(2);
         assertEquals("", context.space().shortage());
@@ -168,22 +170,5 @@ class MemberMonitorTest {
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
         return queue.poll(30, TimeUnit.SECONDS);
-    }
-
-    private final class PlayedNode extends NodeImpl {
-        @Override
-        public boolean isLeader(boolean blocking) {
-            return leads;
-        }
-
-        @Override
-        public NodeId getNodeId() {
-            return new NodeId("test", PeerIds.of(SELF));
-        }
-
-        @Override
-        public PeerId getLeaderId() {
-            throw new IllegalStateException("it has not started");
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.trivet.server.sabotage;
 
-import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
@@ -17,17 +17,17 @@ public final class LostEntry {
     private LostEntry() {}
 
     @Advice.OnMethodEnter
-    static void beforeReplay(@Advice.Argument(1) LogId committed, @Advice.Argument(2) Store store) {
+    static void beforeReplay(@Advice.Argument(1) EntryId committed, @Advice.Argument(2) Store store) {
         skip(committed, store);
     }
 
     /** Counts entries of the log as applied that the store has never seen. */
-    public static void skip(LogId committed, Store store) {
-        long last = committed.getIndex();
+    public static void skip(EntryId committed, Store store) {
+        long last = committed.index();
         if (last > store.appliedIndex()) {
             byte[] nothing = ProposalCodec.encode(new Proposal(0, new Command.Compact(0)));
             long skipped = Math.min(last, store.appliedIndex() + ENTRIES);
-            store.apply(List.of(new Entry(skipped, committed.getTerm(), ByteBuffer.wrap(nothing))));
+            store.apply(List.of(new Entry(skipped, committed.term(), ByteBuffer.wrap(nothing))));
         }
     }
 }

@@ -7,8 +7,8 @@ import io.trivet.server.folder.DataFolder;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
@@ -89,7 +89,7 @@ final class ScrubPass {
     }
 
     private void addFiles(StoredSnapshot snapshot) throws IOException {
-        long index = snapshot.id().getIndex();
+        long index = snapshot.id().index();
         for (Part part : snapshot.manifest().parts()) {
             if (!isSame(snapshot.file(part), folder.store().resolve(part.name()))) {
                 steps.add(new Step(Kind.SNAPSHOT, part.bytes(), () -> whileNewest(index, () -> snapshot.scrub(part))));

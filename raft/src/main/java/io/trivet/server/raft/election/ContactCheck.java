@@ -1,8 +1,8 @@
 package io.trivet.server.raft.election;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Member;
@@ -23,7 +23,7 @@ final class ContactCheck {
 
     /** Blocks for up to a second for each other voter. */
     Contact check() {
-        PeerId leader = voter.leader();
+        Address leader = voter.leader();
         if (leader == null) {
             return mayHaveMajority() ? Contact.CUT_OFF : Contact.NO_MAJORITY;
         }

@@ -1,14 +1,16 @@
 package io.trivet.server.raft.election;
 
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
-import com.alipay.sofa.jraft.core.Voters;
 import com.alipay.sofa.jraft.entity.Ballot;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.Voter;
+import io.trivet.server.raft.node.Voters;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +41,20 @@ final class EarlyElection {
     /** Whether the process of the leader of a term has ended. May block for a second. */
     @FunctionalInterface
     interface Check {
-        boolean hasEnded(PeerId leader, long term);
+        boolean hasEnded(Address leader, long term);
     }
 
     /**
      * The cluster has no leader.
      *
-     * @param former the leader whose process has ended; empty if this node knows of none
+     * @param former the leader whose process has ended; null if this node knows of none
      * @param term the one that this node was in
      * @param since when it was noticed, by the monotonic clock
      */
-    private record MissingLeader(PeerId former, long term, long since) {}
+    private record MissingLeader(@Nullable Address former, long term, long since) {}
+
+    /** The pre-votes of one attempt. */
+    private record Ballot(Voters voters, Set<Address> granted) {}
 
     private final Voter voter;
     private final Check check;
@@ -72,12 +77,12 @@ final class EarlyElection {
 
     /** This node takes part in Raft from now on, or has found that there is no leader. */
     void started() {
-        begin(new MissingLeader(PeerId.emptyPeer(), voter.term(), scheduler.nanoTime()));
+        begin(new MissingLeader(null, voter.term(), scheduler.nanoTime()));
     }
 
     /** The connection from the leader was closed. */
     void connectionLost() {
-        PeerId leader = voter.leader();
+        Address leader = voter.leader();
         if (leader != null && !leader.equals(voter.self())) {
             look(new MissingLeader(leader, voter.term(), scheduler.nanoTime()));
         }
@@ -90,7 +95,7 @@ final class EarlyElection {
     private void look(MissingLeader suspected) {
         if (!isOpen(suspected)) {
             return;
-        } else if (check.hasEnded(suspected.former(), suspected.term())) {
+        } else if (check.hasEnded(Objects.requireNonNull(suspected.former()), suspected.term())) {
             begin(suspected);
         } else {
             timer.after(LOOK_INTERVAL, () -> look(suspected));
@@ -100,7 +105,7 @@ final class EarlyElection {
     private void begin(MissingLeader missing) {
         supported.begin(missing.term());
         current = missing;
-        long first = voter.voters().listPeers().stream()
+        long first = voter.voters().all().stream()
                 .filter(other -> !other.equals(missing.former()) && SupportedCandidate.precedes(other, voter.self()))
                 .filter(voter::connect)
                 .count();
@@ -112,9 +117,12 @@ final class EarlyElection {
             return;
         }
         long term = voter.term();
-        LogId last = voter.lastEntry();
-        ConfigurationEntry voters = voter.voters();
-        if (last != null && voters.contains(voter.self()) && !voter.receivesSnapshot() && supported.mayStand(term)) {
+        EntryId last = voter.lastEntry();
+        Voters voters = voter.voters();
+        if (last != null
+                && voters.all().contains(voter.self())
+                && !voter.receivesSnapshot()
+                && supported.mayStand(term)) {
             ask(missing, term, last, voters);
         }
         timer.after(pause, () -> stand(missing, Math.min(pause * 3 / 2, MAX_PAUSE)));
@@ -129,10 +137,9 @@ final class EarlyElection {
         return voter.self().equals(voter.leader());
     }
 
-    private void ask(MissingLeader missing, long term, LogId last, ConfigurationEntry voters) {
-        Ballot ballot = Voters.ballot(voters);
-        ballot.grant(voter.self());
-        for (PeerId other : voters.listPeers()) {
+    private void ask(MissingLeader missing, long term, EntryId last, Voters voters) {
+        Ballot ballot = new Ballot(voters, new HashSet<>(Set.of(voter.self())));
+        for (Address other : voters.all()) {
             if (!other.equals(voter.self()) && !other.equals(missing.former())) {
                 voter.ask(
                         other,
@@ -143,15 +150,15 @@ final class EarlyElection {
         }
     }
 
-    private void answered(MissingLeader missing, long term, Ballot ballot, PeerId other, RequestVoteResponse answer) {
+    private void answered(MissingLeader missing, long term, Ballot ballot, Address other, PreVote.Response answer) {
         if (!missing.equals(current) || !isOpen(missing) || voter.term() != term) {
             return;
         }
-        if (answer.getTerm() > term) {
-            voter.enterTermOf(other, term, answer);
-        } else if (answer.getGranted()) {
-            ballot.grant(other);
-            if (ballot.isGranted() && supported.decide(term)) {
+        if (answer.term() > term) {
+            voter.enterTermOf(other, term, answer.term());
+        } else if (answer.isGranted()) {
+            ballot.granted().add(other);
+            if (ballot.voters().areQuorum(ballot.granted()::contains) && supported.decide(term)) {
                 voter.elect(term);
             }
         }
@@ -163,23 +170,21 @@ final class EarlyElection {
      *
      * @param granted JRaft's answer
      */
-    boolean grants(RequestVoteRequest request, boolean granted) {
-        PeerId candidate = new PeerId();
-        if (!candidate.parse(request.getServerId())) {
-            return granted;
-        } else if (isLeader()) { // it steps down by itself when it reaches no majority
+    boolean grants(PreVote request, boolean granted) {
+        Address candidate = request.candidate();
+        if (isLeader()) { // it steps down by itself when it reaches no majority
             voter.connect(candidate);
             return false;
         }
         long term = voter.term();
-        LogId own = voter.lastEntry();
-        if (own == null || request.getTerm() <= term) {
+        EntryId own = voter.lastEntry();
+        if (own == null || request.term() <= term) {
             return granted;
         }
-        LogId last = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
+        EntryId last = request.last();
         MissingLeader missing = current;
         if (missing != null && isOpen(missing)) {
-            return (granted || (!missing.former().isEmpty() && own.getIndex() > 0))
+            return (granted || (missing.former() != null && own.index() > 0))
                     && supported.supports(candidate, term, last, own);
         }
         if (last.compareTo(own) < 0 && voter.leader() == null && !voter.hearsLeader()) {

@@ -1,15 +1,14 @@
 package io.trivet.server.raft.election;
 
-import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.PreVoteRules;
-import io.trivet.server.raft.storage.RaftStorage;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +41,8 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     }
 
     public static Elections open(
-            NodeConfig.Raft config, RaftContext context, RaftStorage storage, LeaderConnection connection) {
-        Elections opened =
-                new Elections(config, context, new JRaftVoter((NodeImpl) context.jraft(), storage, connection));
+            NodeConfig.Raft config, RaftContext context, Voter voter, LeaderConnection connection) {
+        Elections opened = new Elections(config, context, voter);
         connection.onLost(() -> opened.after(0, opened.election::connectionLost));
         opened.thread.every(CONNECT_INTERVAL, opened::connect);
         return opened;
@@ -66,9 +64,8 @@ public final class Elections implements PreVoteRules, AutoCloseable {
         }
     }
 
-    private boolean hasEnded(PeerId leader, long term) {
-        Address address = context.members().raftAddress(leader);
-        boolean ended = address != null && ProcessCheck.hasEnded(address);
+    private boolean hasEnded(Address leader, long term) {
+        boolean ended = context.members().has(leader) && ProcessCheck.hasEnded(leader);
         if (ended) {
             context.leadership().leaderEnded(term);
         }
@@ -78,20 +75,25 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     /** Followers need no connections to each other until they ask for votes. */
     private void connect() {
         if (voter.hearsLeader()) {
-            voter.voters().listPeers().stream()
+            voter.voters().all().stream()
                     .filter(other -> !other.equals(voter.self()))
                     .forEach(voter::connect);
         }
     }
 
     @Override
-    public @Nullable PeerId leader() {
+    public @Nullable Address leader() {
         return context.raftState().leader();
     }
 
     @Override
-    public boolean grants(RequestVoteRequest request, boolean granted) {
+    public boolean grants(PreVote request, boolean granted) {
         return election.grants(request, granted);
+    }
+
+    @Override
+    public EntryId lastEntry() {
+        return context.node().log().lastSynced();
     }
 
     /** As {@link ContactCheck#check}. */

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.election;
 
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +19,14 @@ final class SupportedCandidate {
      */
     static final long HOLD = Duration.ofMillis(200).toNanos();
 
-    private final PeerId self;
+    private final Address self;
     private final Scheduler scheduler;
     private long term = -1;
-    private @Nullable PeerId candidate;
+    private @Nullable Address candidate;
     private boolean isDecided;
     private long decidedAt;
 
-    SupportedCandidate(PeerId self, Scheduler scheduler) {
+    SupportedCandidate(Address self, Scheduler scheduler) {
         this.self = self;
         this.scheduler = scheduler;
     }
@@ -56,7 +56,7 @@ final class SupportedCandidate {
         return mayStand;
     }
 
-    private void decide(@Nullable PeerId on, long inTerm) {
+    private void decide(@Nullable Address on, long inTerm) {
         candidate = on;
         term = inTerm;
         isDecided = true;
@@ -69,7 +69,7 @@ final class SupportedCandidate {
      * @param last the last entry of the candidate's log
      * @param own that of this node's log
      */
-    synchronized boolean supports(PeerId other, long inTerm, LogId last, LogId own) {
+    synchronized boolean supports(Address other, long inTerm, EntryId last, EntryId own) {
         int longer = last.compareTo(own);
         boolean isSupported =
                 mayStand(inTerm) ? longer > 0 || (longer == 0 && precedes(other, self)) : other.equals(candidate);
@@ -80,7 +80,7 @@ final class SupportedCandidate {
     }
 
     /** The order of the members' addresses, the same on all of them. */
-    static boolean precedes(PeerId one, PeerId other) {
+    static boolean precedes(Address one, Address other) {
         return one.toString().compareTo(other.toString()) < 0;
     }
 }

@@ -1,6 +1,5 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Address;
@@ -14,7 +13,6 @@ import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerCodec;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Role;
@@ -59,7 +57,7 @@ public final class ClusterAdmin {
     public static ClusterAdmin open(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
         VoterReconciler voters = new VoterReconciler(
                 context.scheduler(),
-                context.jraft(),
+                context.node(),
                 context.probe(),
                 context.leadership(),
                 context.drain(),
@@ -68,7 +66,7 @@ public final class ClusterAdmin {
         MemberChanges changes = new MemberChanges(
                 context.members(), level, context.leadership(), voters, context.probe(), proposer, thread);
         LeadershipTransfer transfer =
-                new LeadershipTransfer(context.jraft(), context.raftState(), context.drain(), thread);
+                new LeadershipTransfer(context.node(), context.raftState(), context.drain(), thread);
         return new ClusterAdmin(context, voters, changes, transfer, level);
     }
 
@@ -79,7 +77,7 @@ public final class ClusterAdmin {
 
     /** Whether this node leads the cluster, as far as it knows. */
     public boolean isLeader() {
-        return context.jraft().isLeader(false);
+        return context.node().isLeader();
     }
 
     /** The latest Raft term that this node has seen a leader of, 0 before the first. */
@@ -104,7 +102,7 @@ public final class ClusterAdmin {
         boolean isAway = found != null && known.index() > 0 && found.instance().isEmpty();
         return !isAway
                 && !members.isObserver(member.id())
-                && context.leadership().hasVote(PeerIds.of(member.raft()));
+                && context.leadership().hasVote(member.raft());
     }
 
     /** The node id of the leader; null when this node knows none. */
@@ -152,7 +150,7 @@ public final class ClusterAdmin {
         return member == null
                 ? CompletableFuture.failedFuture(
                         FailureException.unavailable(Cause.TRANSFER_FAILED, "no member has the id " + to))
-                : transfer.start(PeerIds.of(member.raft()), half(deadline), deadline);
+                : transfer.start(member.raft(), half(deadline), deadline);
     }
 
     /**
@@ -174,15 +172,15 @@ public final class ClusterAdmin {
      */
     public CompletableFuture<Void> abdicate(@Nullable Member to, Duration patience, Deadline deadline) {
         long term = term();
-        CompletableFuture<PeerId> successor =
-                to == null ? findSuccessor(deadline) : CompletableFuture.completedFuture(PeerIds.of(to.raft()));
+        CompletableFuture<@Nullable Address> successor =
+                to == null ? findSuccessor(deadline) : CompletableFuture.completedFuture(to.raft());
         return successor.thenCompose(peer -> transfer.force(peer, term, patience, deadline));
     }
 
-    private CompletableFuture<PeerId> findSuccessor(Deadline deadline) {
+    private CompletableFuture<@Nullable Address> findSuccessor(Deadline deadline) {
         return Deadline.after(half(deadline), context.scheduler()) // a member may be down
                 .bound(context.ask(), () -> FailureException.unknown("a member does not answer"))
-                .handle((status, late) -> late == null ? successor(status) : PeerId.ANY_PEER);
+                .<@Nullable Address>handle((status, late) -> late == null ? successor(status) : null);
     }
 
     private static Duration half(Deadline deadline) {
@@ -191,16 +189,16 @@ public final class ClusterAdmin {
 
     /**
      * The voter that can acknowledge entries, has a sound disk, and has applied the most. JRaft would choose by the log alone, and while nothing is written
-     * a member that has stopped has as much as the others. It still does where no voter has answered in time.
+     * a member that has stopped has as much as the others. It still does for null, where no voter has responded in time.
      */
-    static PeerId successor(ClusterStatus status) {
+    static @Nullable Address successor(ClusterStatus status) {
         return status.members().stream()
                 .filter(member -> member.status().role() == Role.FOLLOWER)
                 .max(Comparator.comparing((MemberView member) -> member.status().canAcknowledge())
                         .thenComparing(member -> member.status().fault().isEmpty())
                         .thenComparingLong(member -> member.status().appliedIndex()))
-                .map(member -> PeerIds.of(member.member().raft()))
-                .orElse(PeerId.ANY_PEER);
+                .map(member -> member.member().raft())
+                .orElse(null);
     }
 
     /**
@@ -285,14 +283,13 @@ public final class ClusterAdmin {
     /** @param here what to do if this node leads */
     private CompletableFuture<Void> byLeader(
             PeerRequest.Kind kind, byte[] body, Supplier<CompletableFuture<Void>> here, Deadline deadline) {
-        PeerId leader = context.raftState().leader();
-        Address address = members.raftAddress(leader);
-        if (leader == null || address == null) {
+        Address leader = context.raftState().leader();
+        if (leader == null || !members.has(leader)) {
             return CompletableFuture.failedFuture(FailureException.noLeader("the cluster has no leader now"));
         }
-        return leader.equals(context.jraft().getNodeId().getPeerId())
+        return leader.equals(context.node().self())
                 ? here.get()
-                : context.transport().ask(address, kind, body, deadline).thenAccept(ClusterAdmin::requireAgreed);
+                : context.transport().ask(leader, kind, body, deadline).thenAccept(ClusterAdmin::requireAgreed);
     }
 
     private static void requireAgreed(PeerResponse response) {

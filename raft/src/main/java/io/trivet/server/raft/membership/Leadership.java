@@ -1,10 +1,7 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.peer.LeaderConnection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,24 +20,31 @@ public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
     private static final long NOT_LEADING = -1;
 
+    /** How the leadership of this node has ended. */
+    public enum End {
+        TRANSFER,
+        STOP,
+        LOSS
+    }
+
     /** Names the members. {@link Members} does; a test or a simulation has no store for that. */
     @FunctionalInterface
     public interface NodeIds {
         /** Null when the peer is not a member. */
-        @Nullable String nodeId(PeerId peer);
+        @Nullable String nodeId(Address peer);
     }
 
     private final Scheduler scheduler;
     private final String self;
     private final NodeIds nodeIds;
-    private volatile @Nullable Configuration voters;
+    private volatile @Nullable List<Address> voters;
     private volatile long term;
     private volatile long leadingTerm = NOT_LEADING;
 
     private final LeaderConnection connection;
     private final LongConsumer leaderless;
     private final List<Runnable> successionListeners = new CopyOnWriteArrayList<>();
-    private volatile ObjLongConsumer<PeerId> followed = (leader, inTerm) -> {};
+    private volatile ObjLongConsumer<Address> followed = (leader, inTerm) -> {};
     private volatile long endedTerm;
     /** Why there is no leader, or was none before the last; empty before the first. */
     private String loss = "";
@@ -93,7 +97,7 @@ public final class Leadership {
     }
 
     /** @param listener receives each other leader, with its term; must not block */
-    public void onFollowing(ObjLongConsumer<PeerId> listener) {
+    public void onFollowing(ObjLongConsumer<Address> listener) {
         followed = listener;
     }
 
@@ -122,23 +126,23 @@ public final class Leadership {
         endedTerm = ofTerm;
     }
 
-    public void stopped(Status why) {
+    public void stopped(End end, String why) {
         boolean led = isEstablished();
         leadingTerm = NOT_LEADING;
         stoppedAt = scheduler.nanoTime();
-        loss = "it lost the leadership: " + reason(why);
+        loss = "it lost the leadership: " + why;
         if (!led) {
-            LOG.info("{} was elected, but does not lead: {}", self, reason(why));
-        } else if (why.getRaftError() == RaftError.ETRANSFERLEADERSHIP) {
+            LOG.info("{} was elected, but does not lead: {}", self, why);
+        } else if (end == End.TRANSFER) {
             LOG.info("{} hands over the leadership of term {}", self, term);
-        } else if (why.getRaftError() == RaftError.ESHUTDOWN) {
+        } else if (end == End.STOP) {
             LOG.info("{} gives up the leadership of term {}, because it stops", self, term);
         } else {
-            LOG.warn("{} lost the leadership of term {}: {}", self, term, reason(why));
+            LOG.warn("{} lost the leadership of term {}: {}", self, term, why);
         }
     }
 
-    public void following(@Nullable PeerId leader, long newTerm) {
+    public void following(@Nullable Address leader, long newTerm) {
         term = Math.max(term, newTerm);
         LOG.info("{} follows {} in term {}", self, name(leader), newTerm);
         if (leader != null) {
@@ -147,32 +151,13 @@ public final class Leadership {
         successionListeners.forEach(Runnable::run);
     }
 
-    public void leaderGone(@Nullable PeerId leader, long oldTerm, Status why) {
-        String reason = oldTerm == endedTerm ? "the leader's process has ended" : reason(why);
+    public void leaderGone(@Nullable Address leader, long oldTerm, String why) {
+        String reason = oldTerm == endedTerm ? "the leader's process has ended" : why;
         loss = "it no longer follows " + name(leader) + ": " + reason;
         LOG.info("{} no longer follows {} of term {}: {}", self, name(leader), oldTerm, reason);
     }
 
-    /** JRaft's reason in words for operators. */
-    static String reason(Status why) {
-        String message = String.valueOf(why.getErrorMsg());
-        return switch (why.getRaftError()) {
-            case ERAFTTIMEDOUT ->
-                message.startsWith("Majority")
-                        ? "it does not reach a majority"
-                        : message.startsWith("Lost") ? "it hears nothing from it" : "it was asked to take over";
-            case EHIGHERTERMREQUEST, EHIGHERTERMRESPONSE, EVOTEFORCANDIDATE -> "another member asks for an election";
-            case ENEWLEADER -> "there is a new leader";
-            case ELEADERCONFLICT ->
-                "two members lead the same term, which must never be; are their data folders copies?";
-            case ELEADERREMOVED -> "it was removed";
-            case ESHUTDOWN -> "it stops";
-            case EIO, EBADNODE -> "its log or store has failed";
-            default -> message;
-        };
-    }
-
-    public void votersCommitted(Configuration committed) {
+    public void votersCommitted(List<Address> committed) {
         voters = committed;
     }
 
@@ -182,17 +167,17 @@ public final class Leadership {
     }
 
     /** Whether a member votes, as far as this node knows. */
-    public boolean hasVote(PeerId peer) {
-        Configuration known = voters;
+    public boolean hasVote(Address peer) {
+        List<Address> known = voters;
         return known == null || known.contains(peer);
     }
 
     /** The node id of a peer, null when there is none or it is not a member. */
-    @Nullable String nodeId(@Nullable PeerId peer) {
-        return peer == null || peer.isEmpty() ? null : nodeIds.nodeId(peer);
+    @Nullable String nodeId(@Nullable Address peer) {
+        return peer == null ? null : nodeIds.nodeId(peer);
     }
 
-    private String name(@Nullable PeerId peer) {
+    private String name(@Nullable Address peer) {
         String id = nodeId(peer);
         return id == null ? String.valueOf(peer) : id;
     }

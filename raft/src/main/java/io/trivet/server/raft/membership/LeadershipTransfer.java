@@ -1,25 +1,18 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
-import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.core.Voters;
-import com.alipay.sofa.jraft.entity.Ballot;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers this node's leadership to another member (Ongaro's dissertation, 3.10) and waits until another node leads.
@@ -31,13 +24,13 @@ final class LeadershipTransfer {
     /** For how long there may be no majority. A member whose connection was lost for a moment can still take over. */
     private static final int MAX_POLLS_ALONE = 40;
 
-    private final Node node;
+    private final RaftNode node;
     private final CachedRaftState raftState;
     private final LeaderDrain drain;
     private final TimerThread thread;
 
     /** @param thread one that JRaft may block */
-    LeadershipTransfer(Node node, CachedRaftState raftState, LeaderDrain drain, TimerThread thread) {
+    LeadershipTransfer(RaftNode node, CachedRaftState raftState, LeaderDrain drain, TimerThread thread) {
         this.node = node;
         this.raftState = raftState;
         this.drain = drain;
@@ -47,13 +40,13 @@ final class LeadershipTransfer {
     /**
      * Starts a transfer.
      *
-     * @param to the member to take over, or {@link PeerId#ANY_PEER} for the one with the longest log
+     * @param to the member to take over, or null for the one with the longest log
      * @param patience how long the entries in flight may take before the transfer begins
      * @return completes when another member leads; fails with {@link Failure.Unavailable} when the transfer did not
      *     begin or was given up, and {@link Failure.Unknown} at the deadline
      */
-    CompletableFuture<Void> start(PeerId to, Duration patience, Deadline deadline) {
-        return start(to, patience, deadline, () -> await(node.transferLeadershipTo(to), deadline));
+    CompletableFuture<Void> start(@Nullable Address to, Duration patience, Deadline deadline) {
+        return start(to, patience, deadline, () -> await(node.transferLeadership(to), deadline));
     }
 
     /**
@@ -62,17 +55,17 @@ final class LeadershipTransfer {
      *
      * @param term the one that this node leads
      */
-    CompletableFuture<Void> force(PeerId to, long term, Duration patience, Deadline deadline) {
+    CompletableFuture<Void> force(@Nullable Address to, long term, Duration patience, Deadline deadline) {
         return start(to, patience, deadline, () -> {
-            Status status = node.transferLeadershipTo(to);
-            boolean isChanging = status.getRaftError() == RaftError.EBUSY && node.isLeader(false);
-            return isChanging && !to.equals(PeerId.ANY_PEER) ? elect(to, term) : await(status, deadline);
+            RaftNode.TransferRefusal refusal = node.transferLeadership(to);
+            boolean isChanging = refusal != null && refusal.isBusy() && node.isLeader();
+            return isChanging && to != null ? elect(to, term) : await(refusal, deadline);
         });
     }
 
     private CompletableFuture<Void> start(
-            PeerId to, Duration patience, Deadline deadline, Supplier<CompletableFuture<Void>> step) {
-        if (to.equals(node.getNodeId().getPeerId())) {
+            @Nullable Address to, Duration patience, Deadline deadline, Supplier<CompletableFuture<Void>> step) {
+        if (node.self().equals(to)) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null)
@@ -80,36 +73,19 @@ final class LeadershipTransfer {
         return deadline.bound(transfer, LeadershipTransfer::late); // the thread may be blocked for longer
     }
 
-    private CompletableFuture<Void> elect(PeerId to, long term) {
-        TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
-                .setGroupId(node.getGroupId())
-                .setServerId(node.getNodeId().getPeerId().toString())
-                .setPeerId(to.toString())
-                .setTerm(term)
-                .build();
-        CompletableFuture<Void> begun = new CompletableFuture<>();
-        int timeout = node.getOptions().getElectionTimeoutMs();
-        ((NodeImpl) node)
-                .getRpcService()
-                .timeoutNow(to.getEndpoint(), request, timeout, new RpcResponseClosureAdapter<>() {
-                    @Override
-                    public void run(Status status) {
-                        if (status.isOk() && getResponse().getSuccess()) {
-                            begun.complete(null);
-                        } else {
-                            begun.completeExceptionally(FailureException.unavailable(
-                                    Cause.TRANSFER_FAILED, "the member has begun no election"));
-                        }
-                    }
-                });
-        return begun;
+    private CompletableFuture<Void> elect(Address to, long term) {
+        return node.requestElection(to, term).thenAccept(hasBegun -> {
+            if (!hasBegun) {
+                throw FailureException.unavailable(Cause.TRANSFER_FAILED, "the member has begun no election");
+            }
+        });
     }
 
-    /** @param status JRaft's, when it was asked for the transfer */
-    private CompletableFuture<Void> await(Status status, Deadline deadline) {
-        if (!status.isOk()) {
+    /** @param refusal null when the transfer has begun */
+    private CompletableFuture<Void> await(RaftNode.@Nullable TransferRefusal refusal, Deadline deadline) {
+        if (refusal != null) {
             throw FailureException.unavailable(
-                    Cause.TRANSFER_FAILED, "the transfer did not begin: " + status.getErrorMsg());
+                    Cause.TRANSFER_FAILED, "the transfer did not begin: " + refusal.reason());
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         int[] alone = {0};
@@ -124,20 +100,13 @@ final class LeadershipTransfer {
 
     /** Whether there are connections to a majority, without which no member can take over. */
     private boolean hasMajority() {
-        ConfigurationEntry voters = Voters.of(node);
-        Ballot connected = Voters.ballot(voters);
-        PeerId self = node.getNodeId().getPeerId();
-        voters.listPeers().stream()
-                .filter(peer -> peer.equals(self)
-                        || ((NodeImpl) node).getRpcService().checkConnection(peer.getEndpoint(), false))
-                .forEach(connected::grant);
-        return connected.isGranted();
+        return node.voters().areQuorum(voter -> voter.equals(node.self()) || node.isConnected(voter));
     }
 
     /** @param alone for how many polls there has been no majority */
     private void poll(CompletableFuture<Void> done, int[] alone) {
-        PeerId leader = raftState.leader();
-        if (node.isLeader(false)) {
+        Address leader = raftState.leader();
+        if (node.isLeader()) {
             // JRaft gives up after an election timeout, and this node goes on as leader.
             done.completeExceptionally(FailureException.unavailable(
                     Cause.TRANSFER_FAILED, "the member did not take over in time; this node leads on"));

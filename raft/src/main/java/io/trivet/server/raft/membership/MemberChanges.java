@@ -1,14 +1,13 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.Settings;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.Newcomer;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -115,8 +114,8 @@ final class MemberChanges {
             if (!leaving.instance().isEmpty()) {
                 removed.add(leaving.instance());
             }
-            PeerId peer = Members.peerId(leaving);
-            Set<PeerId> staying = reconciler.currentVoters();
+            Address peer = Members.raft(leaving);
+            Set<Address> staying = reconciler.currentVoters();
             staying.remove(peer);
             return requireQuorum(staying, 0)
                     .thenCompose(live -> change(new Membership(now.index(), next, removed), deadline))
@@ -136,13 +135,13 @@ final class MemberChanges {
                 throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + id);
             }
             requireNoOtherChange(now, id);
-            PeerId peer = Members.peerId(member);
+            Address peer = Members.raft(member);
             CompletableFuture<Void> changed = CompletableFuture.completedFuture(null);
             if (member.observer() != observes) {
                 requireFewer(now, observes);
                 List<Member> next = new ArrayList<>(now.members());
                 next.set(next.indexOf(member), member.observing(observes));
-                Set<PeerId> voting = reconciler.currentVoters();
+                Set<Address> voting = reconciler.currentVoters();
                 voting.remove(peer);
                 changed = requireQuorum(voting, observes ? 0 : 1)
                         .thenCompose(live -> change(new Membership(now.index(), next, now.removed()), deadline));
@@ -208,12 +207,12 @@ final class MemberChanges {
 
     /** @param except a member that may still be about to get or lose its vote */
     private void requireNoOtherChange(Membership now, String except) {
-        Set<PeerId> voting = reconciler.currentVoters();
+        Set<Address> voting = reconciler.currentVoters();
         for (Member member : now.members()) {
             if (member.observer() && !member.id().equals(except)) {
                 continue;
             }
-            if (!voting.remove(Members.peerId(member)) && !member.id().equals(except)) {
+            if (!voting.remove(Members.raft(member)) && !member.id().equals(except)) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because(
                         member.id() + " was added and has not caught up yet; wait for it, or remove it");
             }
@@ -229,11 +228,11 @@ final class MemberChanges {
      * @param voting those that vote now and will still do so
      * @param added how many new voters there will be; they need not answer yet
      */
-    private CompletableFuture<Void> requireQuorum(Set<PeerId> voting, int added) {
+    private CompletableFuture<Void> requireQuorum(Set<Address> voting, int added) {
         return probe.ask().thenAccept(status -> {
             long live = status.members().stream()
                     .filter(view -> view.status().canAcknowledge())
-                    .filter(view -> voting.contains(PeerIds.of(view.member().raft())))
+                    .filter(view -> voting.contains(view.member().raft()))
                     .count();
             int all = voting.size() + added;
             if (live + added < all / 2 + 1) {

@@ -1,11 +1,8 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Formation;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -71,14 +68,13 @@ public final class Members implements Leadership.NodeIds {
 
     /** The node id of a peer, null when there is none or it is not a member. */
     @Override
-    public @Nullable String nodeId(@Nullable PeerId peer) {
+    public @Nullable String nodeId(@Nullable Address peer) {
         return peer == null ? null : addressed().ids.get(peer);
     }
 
-    /** The raft address of a peer; null when there is none or it is not a member. */
-    public @Nullable Address raftAddress(@Nullable PeerId peer) {
-        NodeConfig.Member member = find(nodeId(peer));
-        return member == null ? null : member.raft();
+    /** Whether a member is at a Raft address. */
+    public boolean has(Address peer) {
+        return nodeId(peer) != null;
     }
 
     /** The raft addresses of all members that vote, or will, but one. */
@@ -107,16 +103,14 @@ public final class Members implements Leadership.NodeIds {
     }
 
     /** The voters while the log has none: those that formed the cluster, if this node was one of them. A takeover has a log. */
-    public Configuration firstVoters() {
-        Configuration voters = new Configuration();
-        if (formation.takeover() == null && formation.hasFounder(instance)) {
-            formation.members().forEach(member -> voters.addPeer(peerId(member)));
-        }
-        return voters;
+    public List<Address> firstVoters() {
+        return formation.takeover() == null && formation.hasFounder(instance)
+                ? formation.members().stream().map(Members::raft).toList()
+                : List.of();
     }
 
-    static PeerId peerId(Member member) {
-        return PeerIds.of(addressed(member).raft());
+    public static Address raft(Member member) {
+        return Address.parse(member.raft());
     }
 
     static NodeConfig.Member addressed(Member member) {
@@ -130,12 +124,12 @@ public final class Members implements Leadership.NodeIds {
     }
 
     /** Members with their addresses parsed. */
-    private record Addressed(Membership of, List<NodeConfig.Member> members, Map<PeerId, String> ids) {
+    private record Addressed(Membership of, List<NodeConfig.Member> members, Map<Address, String> ids) {
         static Addressed of(Membership membership) {
             return new Addressed(
                     membership,
                     membership.members().stream().map(Members::addressed).toList(),
-                    membership.members().stream().collect(Collectors.toUnmodifiableMap(Members::peerId, Member::id)));
+                    membership.members().stream().collect(Collectors.toUnmodifiableMap(Members::raft, Member::id)));
         }
     }
 }

@@ -1,10 +1,11 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.Node;
 import io.trivet.server.folder.Repair;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's status, as it reports it to other members. Thread-safe; does not block. */
 public final class OwnStatus implements OwnCondition {
-    private final Node node;
+    private final RaftNode node;
     private final CachedRaftState raftState;
     private final Leadership leadership;
     private final boolean founder;
@@ -23,6 +24,7 @@ public final class OwnStatus implements OwnCondition {
     private final String version;
     private final boolean holdsLevel;
     private final RaftStorage storage;
+    private final RaftSnapshots snapshots;
     private final TimeBehind behind;
     private volatile Supplier<Integrity.Check> check = () -> Integrity.Check.NONE;
     private volatile @Nullable Repair lastRepair;
@@ -33,7 +35,7 @@ public final class OwnStatus implements OwnCondition {
      *     raises it
      */
     OwnStatus(
-            Node node,
+            RaftNode node,
             CachedRaftState raftState,
             Leadership leadership,
             boolean founder,
@@ -41,6 +43,7 @@ public final class OwnStatus implements OwnCondition {
             String version,
             boolean holdsLevel,
             RaftStorage storage,
+            RaftSnapshots snapshots,
             TimeBehind behind) {
         this.node = node;
         this.raftState = raftState;
@@ -50,12 +53,13 @@ public final class OwnStatus implements OwnCondition {
         this.version = version;
         this.holdsLevel = holdsLevel;
         this.storage = storage;
+        this.snapshots = snapshots;
         this.behind = behind;
     }
 
     @Override
     public String shortage() {
-        return storage.shortage();
+        return snapshots.shortage();
     }
 
     @Override
@@ -97,7 +101,7 @@ public final class OwnStatus implements OwnCondition {
                         : Level.NEWEST, // a new cluster has nothing to go back to
                 clusterLevel(),
                 shortage(),
-                storage.loading(),
+                snapshots.loading(),
                 known,
                 storage.health().fault(),
                 storage.health().syncTime(),
@@ -105,10 +109,10 @@ public final class OwnStatus implements OwnCondition {
     }
 
     private Role role() {
-        if (node.isLeader(false)) {
+        if (node.isLeader()) {
             return Role.LEADER;
         }
         boolean mayVote = founder || leadership.knowsVoters(); // a new member gets its vote after its data
-        return mayVote && leadership.hasVote(node.getNodeId().getPeerId()) ? Role.FOLLOWER : Role.LEARNER;
+        return mayVote && leadership.hasVote(node.self()) ? Role.FOLLOWER : Role.LEARNER;
     }
 }

@@ -1,11 +1,11 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.core.StateLock;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Membership;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * The parts of this node that reads, writes, elections and changes of the members all need. Thread-safe.
  *
  * @param self the id of this node
- * @param jraft this node's part in the Raft group
+ * @param node this node's part in the Raft group
  * @param transport sends requests to the members
  * @param status this node's, as it reports it to the others
  * @param drain lets this node finish its entries before it steps down
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 public record RaftContext(
         Scheduler scheduler,
         String self,
-        Node jraft,
+        RaftNode node,
         PeerTransport transport,
         Members members,
         Leadership leadership,
@@ -36,22 +36,22 @@ public record RaftContext(
         ClusterSpace space,
         TimeBehind behind) {
     /**
-     * @param jraft runs already
+     * @param node runs already
      * @param version of this software, which other members see
      */
     public static RaftContext open(
             Scheduler scheduler,
             NodeConfig config,
-            Node jraft,
+            RaftNode node,
             PeerTransport transport,
             Members members,
             Leadership leadership,
             Store store,
             String version,
-            RaftStorage storage) {
+            RaftStorage storage,
+            RaftSnapshots snapshots) {
         String self = config.nodeId();
-        CachedRaftState raftState =
-                new CachedRaftState(scheduler, jraft, StateLock.forReading(jraft), CachedRaftState.MAX_AGE);
+        CachedRaftState raftState = new CachedRaftState(scheduler, node, CachedRaftState.MAX_AGE);
         boolean founder = !members.firstVoters().isEmpty();
         boolean holdsLevel = config.raft().holdLevel();
         TimeBehind behind = new TimeBehind(
@@ -61,13 +61,13 @@ public record RaftContext(
                 raftState::committedIndex,
                 () -> raftState.leader() != null,
                 config.raft().freshnessProbeInterval());
-        OwnStatus status =
-                new OwnStatus(jraft, raftState, leadership, founder, store, version, holdsLevel, storage, behind);
+        OwnStatus status = new OwnStatus(
+                node, raftState, leadership, founder, store, version, holdsLevel, storage, snapshots, behind);
         ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status, behind);
         ClusterSpace space = new ClusterSpace(self, status, leadership);
         LeaderDrain drain = new LeaderDrain(scheduler);
         return new RaftContext(
-                scheduler, self, jraft, transport, members, leadership, raftState, status, probe, drain, space, behind);
+                scheduler, self, node, transport, members, leadership, raftState, status, probe, drain, space, behind);
     }
 
     /**

@@ -50,7 +50,7 @@ public final class RemovalMonitor implements Runnable {
         // A leader that removes itself leads until the others have a leader of their own (Ongaro's dissertation,
         // 4.2.2).
         if (members.current().removed().contains(members.instance())
-                && !context.jraft().isLeader(false)) {
+                && !context.node().isLeader()) {
             reportRemoved();
         } else if (context.raftState().leader() != null) {
             withoutLeader = 0;

@@ -1,26 +1,21 @@
 package io.trivet.server.raft.membership;
 
-import com.alipay.sofa.jraft.Closure;
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +44,7 @@ public final class VoterReconciler implements Runnable {
     private static final int MARGIN_PART = 10;
 
     private final Scheduler scheduler;
-    private final Node node;
+    private final RaftNode node;
     private final MemberSource source;
     private final Leadership leadership;
     private final LeaderDrain drain;
@@ -66,7 +61,7 @@ public final class VoterReconciler implements Runnable {
     /** @param thread runs everything here, {@link #run} included */
     public VoterReconciler(
             Scheduler scheduler,
-            Node node,
+            RaftNode node,
             MemberSource source,
             Leadership leadership,
             LeaderDrain drain,
@@ -87,16 +82,8 @@ public final class VoterReconciler implements Runnable {
      *
      * @throws FailureException when this node does not lead
      */
-    Set<PeerId> currentVoters() {
-        return current(node::listPeers);
-    }
-
-    private static Set<PeerId> current(Supplier<List<PeerId>> peers) {
-        try {
-            return new HashSet<>(peers.get());
-        } catch (IllegalStateException e) {
-            throw FailureException.noLeader("this node does not lead");
-        }
+    Set<Address> currentVoters() {
+        return node.configured(false);
     }
 
     /**
@@ -134,10 +121,10 @@ public final class VoterReconciler implements Runnable {
                 && known.instances.contains(other);
     }
 
-    private static StableVoters stableVoters(long term, Set<PeerId> voters, Membership members) {
+    private static StableVoters stableVoters(long term, Set<Address> voters, Membership members) {
         Set<String> instances = new HashSet<>();
         for (Member member : members.members()) {
-            if (!member.instance().isEmpty() && voters.contains(Members.peerId(member))) {
+            if (!member.instance().isEmpty() && voters.contains(Members.raft(member))) {
                 instances.add(member.instance());
             }
         }
@@ -152,7 +139,7 @@ public final class VoterReconciler implements Runnable {
         } else if (leadership.isEstablished()) {
             try {
                 long term = leadership.leadingTerm();
-                Set<PeerId> voters = currentVoters();
+                Set<Address> voters = currentVoters();
                 Membership members = source.current();
                 stableVoters = stableVoters(term, voters, members);
                 if (scheduler.nanoTime() - retryAt >= 0) {
@@ -177,7 +164,7 @@ public final class VoterReconciler implements Runnable {
     private void remind() {
         if (newVoter != null
                 && reminder.isDone()
-                && source.statusOf(newVoter).appliedIndex() >= node.getLastLogIndex()) {
+                && source.statusOf(newVoter).appliedIndex() >= node.log().lastIndex()) {
             reminder = proposer.proposeHere(new Command.Compact(0), Deadline.after(PROPOSAL, scheduler));
         }
     }
@@ -188,13 +175,13 @@ public final class VoterReconciler implements Runnable {
      * @return completes when that is committed; fails with {@link Failure.Unknown} when it is left to the next
      *     leader
      */
-    CompletableFuture<Void> ensureRemoved(PeerId peer) {
+    CompletableFuture<Void> ensureRemoved(Address peer) {
         CompletableFuture<Void> removed = new CompletableFuture<>();
         thread.execute(() -> ensureRemoved(peer, removed));
         return removed;
     }
 
-    private void ensureRemoved(PeerId peer, CompletableFuture<Void> removed) {
+    private void ensureRemoved(Address peer, CompletableFuture<Void> removed) {
         if (!step.isDone()) {
             step.whenComplete((done, failure) -> thread.execute(() -> ensureRemoved(peer, removed)));
             return;
@@ -225,13 +212,13 @@ public final class VoterReconciler implements Runnable {
      *
      * @return completes when that is committed; fails with {@link Failure.Unknown} when it has not happened yet
      */
-    CompletableFuture<Void> ensureVotes(PeerId peer) {
+    CompletableFuture<Void> ensureVotes(Address peer) {
         CompletableFuture<Void> given = new CompletableFuture<>();
         thread.execute(() -> ensureVotes(peer, given));
         return given;
     }
 
-    private void ensureVotes(PeerId peer, CompletableFuture<Void> given) {
+    private void ensureVotes(Address peer, CompletableFuture<Void> given) {
         run();
         if (!step.isDone()) {
             step.whenComplete((done, failure) -> thread.execute(() -> ensureVotes(peer, given)));
@@ -243,7 +230,7 @@ public final class VoterReconciler implements Runnable {
         }
     }
 
-    private boolean votes(PeerId peer) {
+    private boolean votes(Address peer) {
         try {
             return currentVoters().contains(peer);
         } catch (FailureException e) {
@@ -272,25 +259,25 @@ public final class VoterReconciler implements Runnable {
     }
 
     /** Begins the next step; null when there is none. */
-    private @Nullable CompletableFuture<Void> next(Membership members, Set<PeerId> voters) {
+    private @Nullable CompletableFuture<Void> next(Membership members, Set<Address> voters) {
         if (members.index() == 0) {
             return proposer.proposeHere(new Command.ChangeMembers(members), Deadline.after(PROPOSAL, scheduler))
                     .thenAccept(outcome -> {});
         }
-        Set<PeerId> staleVoters = new HashSet<>(voters);
-        Set<PeerId> observers = current(node::listLearners);
-        Set<PeerId> staleObservers = new HashSet<>(observers);
+        Set<Address> staleVoters = new HashSet<>(voters);
+        Set<Address> observers = node.configured(true);
+        Set<Address> staleObservers = new HashSet<>(observers);
         members.members()
-                .forEach(member -> (member.observer() ? staleObservers : staleVoters).remove(Members.peerId(member)));
-        for (PeerId peer : staleVoters) {
+                .forEach(member -> (member.observer() ? staleObservers : staleVoters).remove(Members.raft(member)));
+        for (Address peer : staleVoters) {
             return removeVoter(peer);
         }
-        for (PeerId peer : staleObservers) {
+        for (Address peer : staleObservers) {
             return removeObserver(peer, members);
         }
         for (Member member : members.members()) {
             if (!member.instance().isEmpty()
-                    && !(member.observer() ? observers : voters).contains(Members.peerId(member))
+                    && !(member.observer() ? observers : voters).contains(Members.raft(member))
                     && (member.observer() || source.statusOf(member).role() != Role.UNREACHABLE)) {
                 return member.observer() ? addObserver(member) : addVoter(member);
             }
@@ -298,39 +285,27 @@ public final class VoterReconciler implements Runnable {
         return null;
     }
 
-    private CompletableFuture<Void> removeObserver(PeerId peer, Membership members) {
+    private CompletableFuture<Void> removeObserver(Address peer, Membership members) {
         String what = members.members().stream()
-                .filter(member -> Members.peerId(member).equals(peer))
+                .filter(member -> Members.raft(member).equals(peer))
                 .findAny()
                 .map(promoted -> "preparing the observer " + promoted.id() + " for its vote")
                 .orElse("removing the observer " + peer);
-        ChangeClosure change = new ChangeClosure(what);
-        node.removeLearners(List.of(peer), change);
-        return change.future;
+        return logged(what, node.removeObserver(peer));
     }
 
     private CompletableFuture<Void> addObserver(Member member) {
-        ChangeClosure change = new ChangeClosure("adding the observer " + member.id());
-        node.addLearners(List.of(Members.peerId(member)), change);
-        return change.future;
+        return logged("adding the observer " + member.id(), node.addObserver(Members.raft(member)));
     }
 
     /** A leader steps down as soon as its own vote is taken. */
-    private CompletableFuture<Void> removeVoter(PeerId peer) {
+    private CompletableFuture<Void> removeVoter(Address peer) {
         stableVoters = null;
-        return peer.equals(node.getNodeId().getPeerId())
-                ? drain.stepDown(DRAIN, thread, () -> takeVote(peer))
-                : takeVote(peer);
+        return peer.equals(node.self()) ? drain.stepDown(DRAIN, thread, () -> takeVote(peer)) : takeVote(peer);
     }
 
-    private CompletableFuture<Void> takeVote(PeerId peer) {
-        ChangeClosure change = new ChangeClosure("taking the vote of " + peer);
-        try {
-            node.removePeer(peer, change);
-        } catch (IllegalArgumentException e) { // another leader has taken it meanwhile
-            change.run(new Status(RaftError.EINVAL, "%s", e.getMessage()));
-        }
-        return change.future;
+    private CompletableFuture<Void> takeVote(Address peer) {
+        return logged("taking the vote of " + peer, node.removeVoter(peer));
     }
 
     private CompletableFuture<Void> addVoter(Member member) {
@@ -339,29 +314,18 @@ public final class VoterReconciler implements Runnable {
         // While the log is short, JRaft's margin is all of it. The vote of a member without any data would count at
         // once: a leader that
         // was alone could commit nothing until the other has received everything.
-        node.getOptions().setCatchupMargin((int) Math.min(MAX_MARGIN, node.getLastLogIndex() / MARGIN_PART));
-        ChangeClosure change = new ChangeClosure("giving " + member.id() + " a vote");
-        node.addPeer(Members.peerId(member), change);
-        return change.future;
+        int margin = (int) Math.min(MAX_MARGIN, node.log().lastIndex() / MARGIN_PART);
+        return logged("giving " + member.id() + " a vote", node.addVoter(Members.raft(member), margin));
     }
 
-    private static final class ChangeClosure implements Closure {
-        private final String what;
-        private final CompletableFuture<Void> future = new CompletableFuture<>();
-
-        ChangeClosure(String what) {
-            this.what = what;
-        }
-
-        @Override
-        public void run(Status status) {
-            if (status.isOk()) {
-                LOG.info("done: {}", what);
-                future.complete(null);
-            } else {
-                future.completeExceptionally(
-                        FailureException.unknown(what + " did not succeed: " + status.getErrorMsg()));
+    private static CompletableFuture<Void> logged(String what, CompletableFuture<Void> change) {
+        return change.handle((done, failure) -> {
+            if (failure != null) {
+                throw FailureException.unknown(
+                        what + " did not succeed: " + Threads.unwrap(failure).getMessage());
             }
-        }
+            LOG.info("done: {}", what);
+            return null;
+        });
     }
 }

@@ -1,9 +1,8 @@
 package io.trivet.server.raft.peer;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.UnknownFieldSet;
+import io.trivet.server.raft.node.RaftEntry;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +36,11 @@ public record EntryChecksum(long index, long term, long checksum) {
      *
      * @param log gives null for an entry that it does not have
      */
-    static @Nullable EntryChecksum upTo(long index, LongFunction<@Nullable LogEntry> log) {
+    static @Nullable EntryChecksum upTo(long index, LongFunction<@Nullable RaftEntry> log) {
         for (long at = index; at > Math.max(0, index - MAX_PASSED); at--) {
-            LogEntry entry = log.apply(at);
-            if (entry != null && entry.getType() == EntryType.ENTRY_TYPE_DATA && entry.hasChecksum()) {
-                return new EntryChecksum(at, entry.getId().getTerm(), entry.getChecksum());
+            RaftEntry entry = log.apply(at);
+            if (entry != null && entry.proposal() != null && entry.checksum() != null) {
+                return new EntryChecksum(at, entry.id().term(), entry.checksum());
             }
         }
         return null;
@@ -67,10 +66,7 @@ public record EntryChecksum(long index, long term, long checksum) {
     }
 
     /** Whether an entry with this index has the same term, and other writes. */
-    public boolean contradicts(@Nullable LogEntry entry) {
-        return entry != null
-                && entry.getId().getTerm() == term
-                && entry.hasChecksum()
-                && entry.getChecksum() != checksum;
+    public boolean contradicts(@Nullable RaftEntry entry) {
+        return entry != null && entry.id().term() == term && entry.checksum() != null && entry.checksum() != checksum;
     }
 }

@@ -69,7 +69,7 @@ final class JRaftRpcClient implements RpcClient {
                 to,
                 member -> Objects.requireNonNull(source)
                         .connections()
-                        .to(PeerIds.host(member), member.getPort(), () -> connected(member)));
+                        .to(PeerIds.address(member).host(), member.getPort(), () -> connected(member)));
     }
 
     /**
@@ -130,8 +130,8 @@ final class JRaftRpcClient implements RpcClient {
             long timeoutMillis) {
         if (request instanceof RequestVoteRequest vote
                 && vote.getPreVote()
-                && !Objects.requireNonNull(source).mayAskForVote(new PeerId(endpoint, 0))) {
-            RemotingException refusal = new RemotingException("this node has not heard that member since its start");
+                && !Objects.requireNonNull(source).mayAskForVote(PeerIds.address(endpoint))) {
+            RemotingException refusal = new RemotingException("this node may not ask that member for its vote yet");
             Threads.execute(callback.executor(), () -> callback.complete(null, refusal));
             return;
         }
@@ -148,7 +148,7 @@ final class JRaftRpcClient implements RpcClient {
             if (isAccepted && request instanceof AppendEntriesRequest sent && sent.getEntriesCount() > 0) {
                 Objects.requireNonNull(source)
                         .acknowledged(
-                                new PeerId(endpoint, 0),
+                                PeerIds.address(endpoint),
                                 sent.getTerm(),
                                 sent.getPrevLogIndex() + sent.getEntriesCount());
             }

@@ -1,11 +1,10 @@
 package io.trivet.server.raft.peer;
 
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.TlsConnections;
@@ -28,15 +27,13 @@ public final class MemberNetwork implements AutoCloseable {
         PeerConnections connections();
 
         /** An entry that this node's log has synced; null for any other. */
-        @Nullable LogEntry entry(long index);
+        @Nullable RaftEntry entry(long index);
 
         /** A member has synced this leader's entries up to an index. Must not block. */
-        default void acknowledged(PeerId member, long term, long index) {}
+        void acknowledged(Address member, long term, long index);
 
-        /** Whether this node may ask a member for its pre-vote. Must not block. */
-        default boolean mayAskForVote(PeerId member) {
-            return true;
-        }
+        /** As {@link MemberNetwork#mayAskForVote}. */
+        boolean mayAskForVote(Address member);
     }
 
     /** JRaft may block one for each candidate, as it waits for its lock and its log. */
@@ -52,6 +49,7 @@ public final class MemberNetwork implements AutoCloseable {
     private final LeaderConnection leader;
     private final JRaftRpcServer server;
     private final PeerTransport transport;
+    private volatile @Nullable RaftGuards guards;
 
     /**
      * Receives nothing until {@link #listen}.
@@ -89,14 +87,21 @@ public final class MemberNetwork implements AutoCloseable {
     }
 
     /**
-     * From now on this node votes and acknowledges entries.
+     * From now on this node votes, asks for votes, and acknowledges entries.
      *
      * @param executor for snapshots, which JRaft receives and sends on the thread of the request
      * @param firstTerm that of the formation's first entry
      */
     public void takePartInRaft(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
+        this.guards = guards;
         server.takePartInRaft(
                 executor, new VoteRequestProcessor(voteThreads, rules, guards, firstTerm), guards, termThread);
+    }
+
+    /** Whether this node may ask a member for its pre-vote; never before {@link #takePartInRaft}. Does not block. */
+    public boolean mayAskForVote(Address member) {
+        RaftGuards installed = guards;
+        return installed != null && installed.asks().test(member);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.trivet.server.raft.peer;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.server.config.NodeConfig.Address;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft identifies members by their Raft addresses. It writes them into its log, its vote, its snapshots and its
@@ -17,12 +19,20 @@ public final class PeerIds {
 
     /** The reverse of {@link #of}. */
     public static Address address(PeerId member) {
-        return new Address(host(member.getEndpoint()), member.getPort());
+        return address(member.getEndpoint());
     }
 
-    /** The host of a member, without brackets. */
-    static String host(Endpoint member) {
+    static Address address(Endpoint member) {
         String host = member.getIp();
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return new Address(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, member.getPort());
+    }
+
+    /** Null for JRaft's empty peer, and for null. */
+    public static @Nullable Address orNull(@Nullable PeerId member) {
+        return member == null || member.isEmpty() ? null : address(member);
+    }
+
+    public static List<Address> addresses(List<PeerId> members) {
+        return members.stream().map(PeerIds::address).toList();
     }
 }

@@ -1,11 +1,11 @@
 package io.trivet.server.raft.peer;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import io.trivet.server.config.NodeConfig.Address;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -16,13 +16,15 @@ import java.util.function.Predicate;
  * @param snapshots the same for the leader's snapshot
  * @param files whether a file of this node's snapshot may be sent; may read all of it
  * @param votes whether this node may vote for a candidate; may wait for that one
+ * @param asks whether it may ask a member for its pre-vote; never blocks
  * @param waitsForDisk whether JRaft may wait for the disk with a message of this term; never blocks
  */
 public record RaftGuards(
         Predicate<AppendEntriesRequest> entries,
         Predicate<InstallSnapshotRequest> snapshots,
         Predicate<GetFileRequest> files,
-        Predicate<PeerId> votes,
+        Predicate<Address> votes,
+        Predicate<Address> asks,
         LongPredicate waitsForDisk) {
 
     /** JRaft's response to a message that it has not got. The sender tries again later. */

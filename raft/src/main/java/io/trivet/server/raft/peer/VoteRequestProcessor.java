@@ -1,8 +1,5 @@
 package io.trivet.server.raft.peer;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.core.NodeLog;
-import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
@@ -10,6 +7,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.google.protobuf.Message;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.PreVote;
 import java.util.concurrent.Executor;
 
 /**
@@ -41,25 +40,28 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
         PeerId candidate = new PeerId();
         if ((firstTerm > 0 && request.getLastLogTerm() <= firstTerm)
-                || (candidate.parse(request.getServerId()) && !guards.votes().test(candidate))) {
+                || (candidate.parse(request.getServerId()) && !guards.votes().test(PeerIds.address(candidate)))) {
             return RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
         }
         Message answer = super.processRequest0(node, request, done);
         if (!request.getPreVote() || !(answer instanceof RequestVoteResponse vote)) {
             return answer;
         }
-        boolean granted = vote.getGranted()
-                || (request.getTerm() >= vote.getTerm() && rules.leader() == null && hasAll(request, (Node) node));
-        return vote.toBuilder().setGranted(rules.grants(request, granted)).build();
+        PreVote asked = new PreVote(
+                PeerIds.address(candidate),
+                request.getTerm(),
+                new EntryId(request.getLastLogIndex(), request.getLastLogTerm()));
+        boolean granted =
+                vote.getGranted() || (request.getTerm() >= vote.getTerm() && rules.leader() == null && hasAll(asked));
+        return vote.toBuilder().setGranted(rules.grants(asked, granted)).build();
     }
 
     /**
      * Whether the candidate's log is at least as up-to-date as this node's. A node without a log never agrees: it may
      * have replaced one that has lost its disk, and a founder that has no log either would take it for that one.
      */
-    private static boolean hasAll(RequestVoteRequest request, Node node) {
-        LogId last = NodeLog.of(node).getLastLogId(true); // that of the snapshot, if no entry has followed it
-        return last.getIndex() > 0
-                && new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(last) >= 0;
+    private boolean hasAll(PreVote request) {
+        EntryId last = rules.lastEntry();
+        return last.index() > 0 && request.last().compareTo(last) >= 0;
     }
 }

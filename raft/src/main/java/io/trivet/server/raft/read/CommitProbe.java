@@ -1,7 +1,7 @@
 package io.trivet.server.raft.read;
 
-import com.alipay.sofa.jraft.Node;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.storage.LogState;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class CommitProbe {
     /** The leader needs about as long until it has heard from a majority. Under load, further entries bring the commit index along. */
     private static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
-    private final Node node;
+    private final RaftNode node;
     private final Store store;
     private final LogState log;
     private final ReadBarrier barrier;
@@ -34,7 +34,7 @@ final class CommitProbe {
      * @param barrier its round raises the commit index to the leader's
      * @param timeout of such a round
      */
-    CommitProbe(Node node, Store store, LogState log, ReadBarrier barrier, Duration timeout, TimerThread timer) {
+    CommitProbe(RaftNode node, Store store, LogState log, ReadBarrier barrier, Duration timeout, TimerThread timer) {
         this.node = node;
         this.store = store;
         this.log = log;
@@ -50,7 +50,7 @@ final class CommitProbe {
     }
 
     private void checkSoon(long index) {
-        if (store.isAwaited() && !node.isLeader(false) && running.compareAndSet(false, true)) {
+        if (store.isAwaited() && !node.isLeader() && running.compareAndSet(false, true)) {
             timer.after(DELAY_NANOS, () -> check(index));
         }
     }

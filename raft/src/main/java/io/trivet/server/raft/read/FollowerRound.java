@@ -1,6 +1,5 @@
 package io.trivet.server.raft.read;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
@@ -58,16 +57,15 @@ final class FollowerRound implements ReadRound.Follower {
     }
 
     @Override
-    public void start(PeerId leader, Consumer<Result> done) {
-        Address address = members.raftAddress(leader);
-        if (address == null) { // it is no member that this node knows
+    public void start(Address leader, Consumer<Result> done) {
+        if (!members.has(leader)) {
             done.accept(Result.RETRY);
             return;
         }
         Deadline deadline = Deadline.after(timeout, scheduler);
         byte[] question = PeerCodec.encode(confirmations.own());
         transport
-                .ask(address, PeerRequest.Kind.READ_INDEX, question, deadline)
+                .ask(leader, PeerRequest.Kind.READ_INDEX, question, deadline)
                 .thenCompose(response -> applied(response, deadline))
                 .whenComplete((applied, failure) -> done.accept(failure == null ? Result.CONFIRMED : Result.RETRY));
     }

@@ -1,9 +1,9 @@
 package io.trivet.server.raft.read;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,15 +18,15 @@ final class ReadRound implements ReadBarrier.Round {
     /** The round of a follower: {@link FollowerRound}, or one that a test plays. */
     interface Follower {
         /** The result is {@link Result#RETRY} when the supposed leader does not lead or cannot be reached. */
-        void start(PeerId leader, Consumer<Result> done);
+        void start(Address leader, Consumer<Result> done);
     }
 
     private final Scheduler scheduler;
-    private final Node node;
+    private final RaftNode node;
     private final CachedRaftState raftState;
     private final Follower followerRound;
     private final ReadBarrier.Round leaderRound;
-    private final ReadBarrier.Round jraftRound;
+    private final ReadBarrier.Round quorumRound;
     private final BooleanSupplier stopped;
     private final long patienceNanos;
     private volatile long leaderSeenAt;
@@ -34,17 +34,17 @@ final class ReadRound implements ReadBarrier.Round {
 
     /**
      * @param leaderRound runs a leader's round without JRaft
-     * @param jraftRound runs one with JRaft, when that has not confirmed
+     * @param quorumRound runs one with JRaft, when that has not confirmed
      * @param stopped whether this node must not serve reads any more
      * @param patience how long reads wait for an election before they fail for lack of a leader
      */
     ReadRound(
             Scheduler scheduler,
-            Node node,
+            RaftNode node,
             CachedRaftState raftState,
             Follower followerRound,
             ReadBarrier.Round leaderRound,
-            ReadBarrier.Round jraftRound,
+            ReadBarrier.Round quorumRound,
             BooleanSupplier stopped,
             Duration patience) {
         this.scheduler = scheduler;
@@ -52,7 +52,7 @@ final class ReadRound implements ReadBarrier.Round {
         this.raftState = raftState;
         this.followerRound = followerRound;
         this.leaderRound = leaderRound;
-        this.jraftRound = jraftRound;
+        this.quorumRound = quorumRound;
         this.stopped = stopped;
         this.patienceNanos = patience.toNanos();
         this.leaderSeenAt = scheduler.nanoTime();
@@ -67,20 +67,20 @@ final class ReadRound implements ReadBarrier.Round {
         CompletableFuture<Result> round = new CompletableFuture<>();
         round.thenAccept(result -> done.accept(stopped.getAsBoolean() ? Result.STOPPING : result));
         running = round; // before the leader is read, so that a later one ends the round
-        PeerId known = raftState.leader();
+        Address known = raftState.leader();
         if (known == null) {
             round.complete(withoutLeader());
             return;
         }
         leaderSeenAt = scheduler.nanoTime();
-        if (!node.isLeader(false)) {
+        if (!node.isLeader()) {
             followerRound.start(known, round::complete);
         } else {
             leaderRound.start(result -> {
                 if (result == Result.CONFIRMED) {
                     round.complete(result);
                 } else {
-                    jraftRound.start(round::complete);
+                    quorumRound.start(round::complete);
                 }
             });
         }

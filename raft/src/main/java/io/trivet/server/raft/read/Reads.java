@@ -1,6 +1,5 @@
 package io.trivet.server.raft.read;
 
-import com.alipay.sofa.jraft.Node;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
@@ -13,6 +12,7 @@ import io.trivet.server.raft.membership.CachedRaftState;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.VoterReconciler;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
@@ -32,7 +32,7 @@ public final class Reads {
     /** Far more than a round trip between machines, far less than reads may wait. */
     private static final Duration VOTER_PATIENCE = Duration.ofMillis(20);
 
-    private final Node node;
+    private final RaftNode node;
     private final CachedRaftState raftState;
     private final Store store;
     private final ReadBarrier barrier;
@@ -42,7 +42,7 @@ public final class Reads {
     private final ReadMetrics metrics;
 
     private Reads(
-            Node node,
+            RaftNode node,
             CachedRaftState raftState,
             Store store,
             ReadBarrier barrier,
@@ -76,7 +76,7 @@ public final class Reads {
             TimerThread timer,
             Metrics metrics) {
         Scheduler scheduler = context.scheduler();
-        Node jraft = context.jraft();
+        RaftNode node = context.node();
         Members members = context.members();
         CommitIndexAdvancer advancer = storage.commitIndexAdvancer();
         Confirmations confirmations = new Confirmations(members.instance(), context.leadership(), voters, storage);
@@ -97,23 +97,22 @@ public final class Reads {
                 progress.indexes(),
                 VOTER_PATIENCE,
                 config.readRoundTimeout());
-        JRaftRound jraftRound = new JRaftRound(
-                scheduler, jraft, jraft.getNodeId().getPeerId(), context.leadership(), config.readRoundTimeout());
+        QuorumRound quorumRound = new QuorumRound(scheduler, node, context.leadership(), config.readRoundTimeout());
         ReadRound round = new ReadRound(
                 scheduler,
-                jraft,
+                node,
                 context.raftState(),
                 followerRound,
                 leaderRound,
-                jraftRound,
+                quorumRound,
                 stopped,
                 config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
         ReadMetrics readMetrics = new ReadMetrics(metrics);
         ReadBarrier barrier = new ReadBarrier(scheduler, readMetrics.timed(scheduler, round), timer::soon);
-        CommitProbe commitProbe = new CommitProbe(jraft, store, storage, barrier, config.readRoundTimeout(), timer);
+        CommitProbe commitProbe = new CommitProbe(node, store, storage, barrier, config.readRoundTimeout(), timer);
         advancer.listen(commitProbe::synced);
-        return new Reads(jraft, context.raftState(), store, barrier, confirmations, progress, advancer, readMetrics);
+        return new Reads(node, context.raftState(), store, barrier, confirmations, progress, advancer, readMetrics);
     }
 
     /** Confirms a read from now on whenever none was confirmed for an interval. */
@@ -142,7 +141,7 @@ public final class Reads {
      * @return fails as {@link #readBarrier}, and with {@link Failure.Unavailable} when this node does not lead
      */
     public CompletableFuture<ReadIndex> readIndex(Confirmation follower, Deadline deadline) {
-        if (!node.isLeader(false)) {
+        if (!node.isLeader()) {
             return CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead"));
         }
         ReadIndex confirmed = confirmations.answer(follower);
@@ -170,7 +169,7 @@ public final class Reads {
     public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = confirmations.own().term();
         long last = advancer.lastSynced();
-        if (node.isLeader(false) || progress.hasApplied(last)) {
+        if (node.isLeader() || progress.hasApplied(last)) {
             return CompletableFuture.completedFuture(store.revision());
         }
         return readBarrier(deadline, thread)

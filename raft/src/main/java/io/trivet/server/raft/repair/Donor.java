@@ -1,17 +1,15 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.core.NodeLog;
-import com.alipay.sofa.jraft.core.Voters;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftLog;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.repair.DonorReport.State;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.ByteWriter;
@@ -34,7 +32,7 @@ public final class Donor {
 
     /**
      * @param report for the member with an instance
-     * @param snapshot as {@link RaftStorage#offerSnapshot}
+     * @param snapshot as {@link RaftSnapshots#offer}
      */
     private Donor(Function<String, DonorReport> report, RecordSource log, Callable<@Nullable String> snapshot) {
         this.report = report;
@@ -43,38 +41,42 @@ public final class Donor {
     }
 
     /** Of a node that takes part in Raft. */
-    public static Donor of(RaftContext context, RaftStorage storage, Store store, MarkExchange marks) {
+    public static Donor of(
+            RaftContext context, RaftStorage storage, RaftSnapshots snapshots, Store store, MarkExchange marks) {
         return new Donor(
-                instance -> report(context, storage, store, marks.of(instance)),
-                storage.logFiles(),
-                storage::offerSnapshot);
+                instance -> report(context, storage, store, marks.of(instance)), storage.logFiles(), snapshots::offer);
     }
 
     /** Of a node that repairs itself. */
     static Donor of(String id, Remains remains) {
-        LogId none = new LogId(0, 0);
+
         DonorReport report = new DonorReport(
-                id, State.IN_REPAIR, 0, none, none, remains.promises().committedIndex(), List.of(), Mark.NONE);
+                id,
+                State.IN_REPAIR,
+                0,
+                EntryId.NONE,
+                EntryId.NONE,
+                remains.promises().committedIndex(),
+                List.of(),
+                Mark.NONE);
         return new Donor(instance -> report, remains.log(), () -> null);
     }
 
     /** The term is read last, so it is no lower than that of any entry in the report. */
     private static DonorReport report(RaftContext context, RaftStorage storage, Store store, Mark mark) {
         MemberStatus own = context.status().get();
-        LogManager log = NodeLog.of(context.jraft());
+        RaftLog log = context.node().log();
         long applied = store.appliedIndex();
-        LogId appliedId = new LogId(applied, log.getTerm(applied));
-        LogId last = log.getLastLogId(false);
-        boolean isInLog = appliedId.getTerm() > 0 && applied <= last.getIndex(); // not while it loads a snapshot
-        List<Address> voters = Voters.of(context.jraft()).listPeers().stream()
-                .map(PeerIds::address)
-                .toList();
+        EntryId appliedId = new EntryId(applied, log.term(applied));
+        EntryId last = log.last();
+        boolean isInLog = appliedId.term() > 0 && applied <= last.index(); // not while it loads a snapshot
+        List<Address> voters = context.node().voters().all();
         return new DonorReport(
                 context.self(),
                 own.isSuspect() ? State.SUSPECT : State.SOUND,
                 storage.term(),
                 last,
-                isInLog ? appliedId : new LogId(0, 0),
+                isInLog ? appliedId : EntryId.NONE,
                 Math.max(own.committedIndex(), own.appliedIndex()),
                 voters,
                 mark);

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import java.nio.ByteBuffer;
@@ -22,8 +22,8 @@ record DonorReport(
         String id,
         State state,
         long term,
-        LogId last,
-        LogId applied,
+        EntryId last,
+        EntryId applied,
         long committedIndex,
         List<Address> voters,
         Mark mark) {
@@ -48,10 +48,10 @@ record DonorReport(
                 .text(id)
                 .text(state.name())
                 .counter(term)
-                .counter(last.getIndex())
-                .counter(last.getTerm())
-                .counter(applied.getIndex())
-                .counter(applied.getTerm())
+                .counter(last.index())
+                .counter(last.term())
+                .counter(applied.index())
+                .counter(applied.term())
                 .counter(committedIndex)
                 .list(voters, (voter, to) -> to.text(voter.toString()));
         mark.write(out);
@@ -65,8 +65,8 @@ record DonorReport(
                 in.text(),
                 State.valueOf(in.text()),
                 in.counter(),
-                new LogId(in.counter(), in.counter()),
-                new LogId(in.counter(), in.counter()),
+                new EntryId(in.counter(), in.counter()),
+                new EntryId(in.counter(), in.counter()),
                 in.counter(),
                 in.list(Integer.BYTES, voter -> Address.parse(voter.text())),
                 Mark.read(in));

@@ -6,9 +6,9 @@ import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.Shortage;
@@ -33,7 +33,7 @@ public record Inspection(List<Damage> found, Position position) {
         long snapshot = Shortage.outlast(() -> snapshotIndex(DataFiles.snapshots(folder.raft()), found));
         long last = Shortage.outlast(() -> lastIndex(folder, snapshot, found));
         long term = term(folder.raft(), last > 0, found);
-        long applied = AppliedFile.read(folder.raft()).getIndex();
+        long applied = AppliedFile.read(folder.raft()).index();
         long reached = folder.damage().read().lastIndex();
         if (last >= 0 && applied > last) {
             found.add(Damage.of(

@@ -1,9 +1,9 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.server.raft.storage.NewRaftDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,16 +29,19 @@ final class LogCopy {
      */
     record Source(String id, Reader log, long committedIndex) {}
 
+    /** An entry that can be right, and its record. */
+    private record Copied(EntryId id, byte[] data) {}
+
     private final List<Source> sources;
-    private final LogId last;
-    private final LogId applied;
+    private final EntryId last;
+    private final EntryId applied;
     private final Set<String> used = new TreeSet<>();
 
     /**
      * @param sources the one with the last entry comes first, as the others may have entries that were replaced
      * @param applied an entry that this node has applied; a log with another one there is not taken
      */
-    LogCopy(List<Source> sources, LogId last, LogId applied) {
+    LogCopy(List<Source> sources, EntryId last, EntryId applied) {
         this.sources = sources;
         this.last = last;
         this.applied = applied;
@@ -50,20 +53,22 @@ final class LogCopy {
      * @param base the last entry of the snapshot, which is committed; index 0 for none
      * @return whether the log is complete. It is empty if the snapshot reaches the last entry
      */
-    boolean write(NewRaftDirectory directory, LogId base) throws IOException {
+    boolean write(NewRaftDirectory directory, EntryId base) throws IOException {
         used.clear();
-        List<LogEntry> next = base.getIndex() >= last.getIndex() ? List.of() : after(base, true);
-        if (next.isEmpty() && base.getIndex() < last.getIndex()) {
+        List<Copied> next = base.index() >= last.index() ? List.of() : after(base, true);
+        if (next.isEmpty() && base.index() < last.index()) {
             return false;
         }
-        try (SegmentedLog log = directory.newLog(base.getIndex())) {
-            LogId at = base;
+        try (SegmentedLog log = directory.newLog(base.index())) {
+            EntryId at = base;
             while (!next.isEmpty()) {
-                log.append(next.stream().map(JRaftLogStorage::record).toList());
-                at = next.get(next.size() - 1).getId();
-                next = at.getIndex() < last.getIndex() ? after(at, false) : List.of();
+                log.append(next.stream()
+                        .map(entry -> EntryCodec.copy(entry.data()))
+                        .toList());
+                at = next.get(next.size() - 1).id();
+                next = at.index() < last.index() ? after(at, false) : List.of();
             }
-            return at.equals(last) || base.getIndex() >= last.getIndex();
+            return at.equals(last) || base.index() >= last.index();
         }
     }
 
@@ -73,17 +78,15 @@ final class LogCopy {
     }
 
     /** The next entries, from the first source that has any. A log may have compacted the base, and then begins after it. */
-    private List<LogEntry> after(LogId at, boolean isBase) throws IOException {
+    private List<Copied> after(EntryId at, boolean isBase) throws IOException {
         for (Source source : sources) {
-            boolean followsBase = isBase && source.committedIndex() >= at.getIndex();
-            long from = followsBase ? at.getIndex() + 1 : at.getIndex();
-            List<LogEntry> entries = decode(source.log().read(from), from);
-            if (followsBase && !entries.isEmpty() && entries.get(0).getId().getTerm() >= at.getTerm()) {
+            boolean followsBase = isBase && source.committedIndex() >= at.index();
+            long from = followsBase ? at.index() + 1 : at.index();
+            List<Copied> entries = decode(source.log().read(from), from);
+            if (followsBase && !entries.isEmpty() && entries.get(0).id().term() >= at.term()) {
                 used.add(source.id());
                 return entries;
-            } else if (!followsBase
-                    && entries.size() > 1
-                    && entries.get(0).getId().equals(at)) {
+            } else if (!followsBase && entries.size() > 1 && entries.get(0).id().equals(at)) {
                 used.add(source.id());
                 return entries.subList(1, entries.size());
             }
@@ -92,26 +95,23 @@ final class LogCopy {
     }
 
     /** Up to the last entry, or to before the first that cannot be right. */
-    private List<LogEntry> decode(List<byte[]> records, long from) {
-        List<LogEntry> entries = new ArrayList<>();
+    private List<Copied> decode(List<byte[]> records, long from) {
+        List<Copied> entries = new ArrayList<>();
         for (byte[] record : records) {
-            LogEntry entry = JRaftLogStorage.decode(record);
-            if (entry == null
-                    || entry.getId().getIndex() != from + entries.size()
-                    || !isPossible(entry.getId())
-                    || entry.isCorrupted()) {
+            RaftEntry entry = EntryCodec.decode(record);
+            if (entry == null || entry.id().index() != from + entries.size() || !isPossible(entry.id())) {
                 break;
             }
-            entries.add(entry);
+            entries.add(new Copied(entry.id(), record));
         }
         return entries;
     }
 
-    private boolean isPossible(LogId entry) {
-        return entry.getIndex() <= last.getIndex() && !conflicts(entry, last) && !conflicts(entry, applied);
+    private boolean isPossible(EntryId entry) {
+        return entry.index() <= last.index() && !conflicts(entry, last) && !conflicts(entry, applied);
     }
 
-    private static boolean conflicts(LogId entry, LogId known) {
-        return entry.getIndex() == known.getIndex() && entry.getTerm() != known.getTerm();
+    private static boolean conflicts(EntryId entry, EntryId known) {
+        return entry.index() == known.index() && entry.term() != known.term();
     }
 }

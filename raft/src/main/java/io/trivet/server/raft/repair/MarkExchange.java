@@ -1,6 +1,5 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
@@ -9,7 +8,6 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
@@ -139,16 +137,14 @@ public final class MarkExchange implements AutoCloseable {
     }
 
     /** Asks a candidate that this node has not heard since its start. Blocks for a moment then. */
-    public boolean mayVoteFor(PeerId candidate) {
-        Address at = PeerIds.address(candidate);
-        return (!isUnheard(at) || await(exchange(at), VOTE_PATIENCE)) && !forgotten.isDone();
+    public boolean mayVoteFor(Address candidate) {
+        return (!isUnheard(candidate) || await(exchange(candidate), VOTE_PATIENCE)) && !forgotten.isDone();
     }
 
     /** A voter that this node has not heard since its start is asked now, and for its vote in the next election. Does not block. */
-    public boolean mayAskForVote(PeerId voter) {
-        Address at = PeerIds.address(voter);
-        if (isUnheard(at)) {
-            exchange(at);
+    public boolean mayAskForVote(Address voter) {
+        if (isUnheard(voter)) {
+            exchange(voter);
             return false;
         }
         return !forgotten.isDone();
@@ -159,7 +155,7 @@ public final class MarkExchange implements AutoCloseable {
     }
 
     /** A member has stored a term, and synced the entries of that term's leader up to an index. */
-    public void acknowledged(PeerId peer, long term, long index) {
+    public void acknowledged(Address peer, long term, long index) {
         String id = members.nodeId(peer);
         Member member = id == null ? null : members.current().member(id);
         if (member != null && !member.instance().isEmpty()) {

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.RaftMeta;
 import org.jspecify.annotations.Nullable;
 
@@ -12,4 +12,4 @@ import org.jspecify.annotations.Nullable;
  * @param applied the last entry that it is known to have applied, which is committed
  * @param committedIndex up to here it knows its entries to be committed: that entry, or its snapshot
  */
-record Promises(RaftMeta.@Nullable Vote vote, @Nullable LogId last, LogId applied, long committedIndex) {}
+record Promises(RaftMeta.@Nullable Vote vote, @Nullable EntryId last, EntryId applied, long committedIndex) {}

@@ -1,7 +1,5 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.error.RemotingException;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
@@ -12,14 +10,13 @@ import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.Loading;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.snapshot.SnapshotCopy;
+import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.NewRaftDirectory;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.SnapshotCopy;
-import io.trivet.server.raft.storage.StoredSnapshot;
-import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -164,7 +161,7 @@ public final class Rebuild implements Closeable {
                     return new Prepared(complete(plan, base, log), base);
                 }
             }
-            if (log.write(directory, new LogId(0, 0))) {
+            if (log.write(directory, EntryId.NONE)) {
                 return new Prepared(complete(plan, null, log), null);
             }
         }
@@ -243,7 +240,7 @@ public final class Rebuild implements Closeable {
                 received = next;
                 receivedFrom = report.id();
             }
-        } catch (RemotingException | DamagedException e) {
+        } catch (SnapshotCopy.BrokenOffException e) {
             LOG.debug("the copy goes on with the next offer", e);
             if (!expected.hasPassed()) {
                 return false;
@@ -274,10 +271,10 @@ public final class Rebuild implements Closeable {
         if (base != null && !isReceived) {
             base.linkInto(snapshots);
             if (CopyMarker.exists(DataFiles.snapshots(folder.raft()))) {
-                CopyMarker.add(snapshots, base.id().getIndex());
+                CopyMarker.add(snapshots, base.id().index());
             }
         }
-        writeMeta(plan, base == null ? 0 : base.id().getTerm());
+        writeMeta(plan, base == null ? 0 : base.id().term());
         if (folder.identityDamage() != null) {
             folder.update(folder.identity());
         }
@@ -293,11 +290,11 @@ public final class Rebuild implements Closeable {
     /** A vote for itself keeps it from voting for another in a term in which it may have voted. */
     private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
 
-        long term = Math.max(plan.term(), Math.max(plan.last().getTerm(), snapshotTerm));
+        long term = Math.max(plan.term(), Math.max(plan.last().term(), snapshotTerm));
         RaftMeta.Vote vote = remains.promises().vote();
         String candidate = plan.keepsVote() && vote != null && vote.term() == term
                 ? vote.candidate()
-                : PeerIds.of(config.self().raft()).toString();
+                : config.self().raft().toString();
 
         MarksFile.read(
                         folder.raft(),

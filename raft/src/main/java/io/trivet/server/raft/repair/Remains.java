@@ -1,15 +1,15 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Damage.Kind;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SalvagedLog;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.AppliedFile;
-import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.server.raft.storage.StoredSnapshot;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.DamagedException;
 import java.io.Closeable;
@@ -42,14 +42,14 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
         StoredSnapshot usable =
                 snapshot != null && !kinds.contains(Kind.OUTVOTED) && isSound(snapshot) ? snapshot : null;
         RaftMeta.Vote vote = vote(raft);
-        LogId applied = AppliedFile.read(raft);
+        EntryId applied = AppliedFile.read(raft);
         SalvagedLog log = SalvagedLog.open(DataFiles.log(raft));
-        LogId last = kinds.contains(Kind.FORGOTTEN) ? null : last(log, snapshot);
-        long committed = Math.max(applied.getIndex(), snapshotIndex);
+        EntryId last = kinds.contains(Kind.FORGOTTEN) ? null : last(log, snapshot);
+        long committed = Math.max(applied.index(), snapshotIndex);
         return new Remains(
                 new Promises(
                         vote,
-                        last != null && last.getIndex() >= Math.max(committed, reached) ? last : null,
+                        last != null && last.index() >= Math.max(committed, reached) ? last : null,
                         applied,
                         committed),
                 log,
@@ -86,13 +86,13 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
     }
 
     /** A snapshot of the leader replaces the log only after it is on disk, so either may be the later one. */
-    private static @Nullable LogId last(SalvagedLog log, @Nullable StoredSnapshot snapshot) throws IOException {
-        LogEntry entry = JRaftLogStorage.decode(log.read(log.lastIndex()));
-        LogId covered = snapshot == null ? new LogId(0, 0) : snapshot.id();
-        if (!log.hasEnd() || (entry == null && covered.getIndex() < log.lastIndex())) {
+    private static @Nullable EntryId last(SalvagedLog log, @Nullable StoredSnapshot snapshot) throws IOException {
+        RaftEntry entry = EntryCodec.decode(log.read(log.lastIndex()));
+        EntryId covered = snapshot == null ? EntryId.NONE : snapshot.id();
+        if (!log.hasEnd() || (entry == null && covered.index() < log.lastIndex())) {
             return null;
         }
-        return entry == null || entry.getId().compareTo(covered) < 0 ? covered : entry.getId();
+        return entry == null || entry.id().compareTo(covered) < 0 ? covered : entry.id();
     }
 
     @Override

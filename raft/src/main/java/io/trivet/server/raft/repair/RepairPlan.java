@@ -1,7 +1,7 @@
 package io.trivet.server.raft.repair;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.RaftMeta;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param term the lowest that the node may be in
  * @param keepsVote whether its vote holds, if it stays in the term of that vote
  */
-record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term, boolean keepsVote) {
+record RepairPlan(EntryId last, @Nullable Address source, EntryId applied, long term, boolean keepsVote) {
     /**
      * Returns the plans that are safe, the one with the shortest log first.
      *
@@ -38,8 +38,8 @@ record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term
                 .max(Comparator.comparing(report -> report.getValue().last()))
                 .orElse(null);
         RaftMeta.Vote vote = own.vote();
-        LogId last = own.last();
-        if (vote != null && last != null && !mark.exceeds(new Position(vote.term(), last.getIndex()))) {
+        EntryId last = own.last();
+        if (vote != null && last != null && !mark.exceeds(new Position(vote.term(), last.index()))) {
             RepairPlan same = new RepairPlan(last, null, own.applied(), vote.term(), true);
             return best == null || best.getValue().last().compareTo(last) <= 0
                     ? List.of(same)
@@ -73,7 +73,7 @@ record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term
             Map.Entry<Address, DonorReport> best, Promises own, Mark mark, long term, boolean keepsVote)
             throws NotYetException {
         DonorReport source = best.getValue();
-        long lastIndex = source.last().getIndex();
+        long lastIndex = source.last().index();
         long committed = Math.max(own.committedIndex(), mark.applied());
         if (lastIndex < committed) {
             throw new NotYetException("for a member that has index " + committed + ", which it had applied");
@@ -81,7 +81,7 @@ record RepairPlan(LogId last, @Nullable Address source, LogId applied, long term
         // A leader may have sent this node entries that it never synced itself. That mark does not hold in a later
         // term.
         long least = mark.exceeds(new Position(term, lastIndex)) ? Math.max(term, mark.term()) + 1 : term;
-        LogId applied = source.applied().getIndex() > own.applied().getIndex() ? source.applied() : own.applied();
+        EntryId applied = source.applied().index() > own.applied().index() ? source.applied() : own.applied();
         return new RepairPlan(source.last(), best.getKey(), applied, least, keepsVote);
     }
 }

@@ -1,10 +1,10 @@
 package io.trivet.server.raft.storage;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.SmallFile;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,10 +51,10 @@ public final class AppliedFile implements AutoCloseable {
     }
 
     /** The entry in the file; index 0 when there is none. Such a file is deleted, as a write into a bad sector would fail too. */
-    public static LogId readAtStart(Path raft) throws IOException {
-        LogId entry = read(raft);
+    public static EntryId readAtStart(Path raft) throws IOException {
+        EntryId entry = read(raft);
         try {
-            if (entry.getIndex() == 0) {
+            if (entry.index() == 0) {
                 Files.deleteIfExists(DataFiles.applied(raft));
             }
         } catch (IOException e) {
@@ -64,16 +64,15 @@ public final class AppliedFile implements AutoCloseable {
     }
 
     /** The same, and changes nothing. */
-    public static LogId read(Path raft) throws IOException {
-        return SmallFile.read(DataFiles.applied(raft), AppliedFile::decode).orElse(new LogId(0, 0));
+    public static EntryId read(Path raft) throws IOException {
+        return SmallFile.read(DataFiles.applied(raft), AppliedFile::decode).orElse(EntryId.NONE);
     }
 
     /** Makes the file for a node that does not run. */
-    public static void write(Path raft, LogId entry) throws IOException {
+    public static void write(Path raft, EntryId entry) throws IOException {
         Disk.replace(
                 DataFiles.applied(raft),
-                encode(entry.getIndex(), entry.getTerm(), ByteBuffer.allocate(BYTES))
-                        .array());
+                encode(entry.index(), entry.term(), ByteBuffer.allocate(BYTES)).array());
     }
 
     private static ByteBuffer encode(long index, long term, ByteBuffer into) {
@@ -81,12 +80,12 @@ public final class AppliedFile implements AutoCloseable {
         return into.putInt(checksum(into)).flip();
     }
 
-    private static LogId decode(byte[] bytes) throws IOException {
+    private static EntryId decode(byte[] bytes) throws IOException {
         ByteBuffer found = ByteBuffer.wrap(bytes);
         if (bytes.length != BYTES || found.getInt(SUMMED_BYTES) != checksum(found)) {
             throw new IOException("its checksum differs");
         }
-        return new LogId(found.getLong(), found.getLong());
+        return new EntryId(found.getLong(), found.getLong());
     }
 
     private static int checksum(ByteBuffer content) {

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.storage;
 
-import com.alipay.sofa.jraft.entity.LogEntry;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.ReadIndex;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -23,9 +23,9 @@ public final class CommitIndexAdvancer {
 
     /** The entries on disk that are of the newest term and were appended since the start. */
     private record Synced(long first, long last, long term) {
-        Synced and(LogEntry next) {
-            long index = next.getId().getIndex();
-            long nextTerm = next.getId().getTerm();
+        Synced and(EntryId next) {
+            long index = next.index();
+            long nextTerm = next.term();
             return new Synced(nextTerm == term ? first : index, index, nextTerm);
         }
 
@@ -50,9 +50,9 @@ public final class CommitIndexAdvancer {
     }
 
     /** These entries, the next ones of the log, are on disk. */
-    void synced(List<LogEntry> entries) {
+    void synced(List<EntryId> entries) {
         Synced now = synced;
-        for (LogEntry entry : entries) {
+        for (EntryId entry : entries) {
             now = now.and(entry);
         }
         synced = now;

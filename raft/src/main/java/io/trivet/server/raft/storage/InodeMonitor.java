@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the last count of a disk's inodes, because each count starts a process. While they cannot be counted, they are
  * taken as unlimited.
  */
-final class InodeMonitor {
+public final class InodeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(InodeMonitor.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -26,7 +26,7 @@ final class InodeMonitor {
     private long dueAt;
     private boolean failed;
 
-    InodeMonitor(Scheduler scheduler, LogDisk disk) {
+    public InodeMonitor(Scheduler scheduler, LogDisk disk) {
         this.scheduler = scheduler;
         this.disk = disk;
         this.dueAt = scheduler.nanoTime();
@@ -38,7 +38,7 @@ final class InodeMonitor {
     }
 
     /** Counts again if that is due, and returns the last count. One thread at a time, which it may block. */
-    Inodes refresh() {
+    public Inodes refresh() {
         if (scheduler.nanoTime() - dueAt >= 0) {
             last = count();
             dueAt = scheduler.nanoTime() + (last.free() > MOST_IN_LONG_INTERVAL ? LONG_INTERVAL : INTERVAL).toNanos();

@@ -4,9 +4,6 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
-import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
@@ -14,6 +11,7 @@ import io.trivet.server.folder.Damage;
 import io.trivet.server.log.DamagedLogException;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.OsError;
@@ -41,10 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JRaftLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftLogStorage.class);
-    private static final LogEntryEncoder ENCODER =
-            LogEntryV2CodecFactory.getInstance().encoder();
-    private static final LogEntryDecoder DECODER =
-            LogEntryV2CodecFactory.getInstance().decoder();
 
     /**
      * After this many seconds in a row without a write although an entry is due, JRaft has stopped writing because of
@@ -99,7 +93,7 @@ public final class JRaftLogStorage implements LogStorage {
                 if (kind == EntryType.ENTRY_TYPE_CONFIGURATION_VALUE) {
                     byte[] bytes = new byte[data.remaining()];
                     data.get(bytes);
-                    configurations.put(index, DECODER.decode(bytes));
+                    configurations.put(index, EntryCodec.parse(bytes));
                 }
             });
         } catch (IOException e) {
@@ -160,7 +154,7 @@ public final class JRaftLogStorage implements LogStorage {
         }
         List<LogRecord> records = new ArrayList<>(entries.size());
         for (LogEntry entry : entries) {
-            records.add(record(entry));
+            records.add(EntryCodec.record(entry));
         }
         writing.start();
         try {
@@ -174,7 +168,8 @@ public final class JRaftLogStorage implements LogStorage {
         } finally {
             hasWritten();
         }
-        commit.synced(entries);
+        commit.synced(
+                entries.stream().map(entry -> EntryCodec.id(entry.getId())).toList());
         return entries.size();
     }
 
@@ -252,9 +247,9 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /** The entry at an index; null if there is none, or it cannot be read. */
-    public @Nullable LogEntry soundEntry(long index) {
+    public @Nullable RaftEntry soundEntry(long index) {
         LogEntry entry = getEntry(index);
-        return entry instanceof Unreadable ? null : entry;
+        return entry instanceof Unreadable ? null : EntryCodec.view(entry);
     }
 
     /**
@@ -269,7 +264,7 @@ public final class JRaftLogStorage implements LogStorage {
         }
         try {
             byte[] record = read(index);
-            LogEntry entry = decode(record);
+            LogEntry entry = EntryCodec.parse(record);
             if (record != null && entry == null) {
                 throw new IOException("its record is no entry");
             }
@@ -292,16 +287,6 @@ public final class JRaftLogStorage implements LogStorage {
             }
             return health.reread(log(), index);
         }
-    }
-
-    /** The record that stores an entry. */
-    public static LogRecord record(LogEntry entry) {
-        return new LogRecord(entry.getId().getIndex(), entry.getType().getNumber(), ENCODER.encode(entry));
-    }
-
-    /** The entry in a record; null when it is not readable, or for null. */
-    public static @Nullable LogEntry decode(byte @Nullable [] record) {
-        return DECODER.decode(record);
     }
 
     /**

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** The disk that has the log, the snapshots and the store. Tests play one that fills up. Thread-safe. */
-interface LogDisk {
+public interface LogDisk {
     long totalBytes();
 
     /** How much of it this node may still use. */

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.storage;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SegmentedLog;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ public final class NewRaftDirectory {
      * @param candidate the vote in that term, as in {@link RaftMeta.Vote}
      * @param applied a committed entry, up to which the node applies the log at its start; index 0 for none
      */
-    public void finish(long term, String candidate, LogId applied) throws IOException {
+    public void finish(long term, String candidate, EntryId applied) throws IOException {
         RaftMeta.write(raft, term, candidate);
         AppliedFile.write(raft, applied);
         try (Stream<Path> tree = Files.walk(raft)) {

@@ -45,7 +45,7 @@ public final class RaftMeta implements RaftMetaStorage {
 
     private final Path raft;
     private final Path file;
-    private final AtomicLong term;
+    private final AtomicLong term = new AtomicLong();
     private final Stopwatch writing;
     private final BooleanSupplier isNew;
     private volatile boolean hasVoted;
@@ -53,14 +53,14 @@ public final class RaftMeta implements RaftMetaStorage {
     private Consumer<RaftException> failed = failure -> {};
 
     /**
-     * @param term is set to each new term before that is stored
+     *
      * @param writing runs while the file is written
      * @param isNew whether this node has never had an entry; asked once the log is open
      */
-    RaftMeta(Path raft, AtomicLong term, Stopwatch writing, BooleanSupplier isNew) {
+    RaftMeta(Path raft, Stopwatch writing, BooleanSupplier isNew) {
         this.raft = raft;
         this.file = DataFiles.vote(raft);
-        this.term = term;
+
         this.writing = writing;
         this.isNew = isNew;
     }

@@ -1,153 +1,91 @@
 package io.trivet.server.raft.storage;
 
-import com.alipay.sofa.jraft.JRaftServiceFactory;
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.core.CommitIndex;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.peer.Loading;
-import io.trivet.server.transport.PeerConnections;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node keeps on disk for Raft, in one folder: its log, its term and vote, and snapshots of the store. Also
- * watches the space that is left for them and the store. JRaft opens the files when its node starts.
+ * A node's log, and its term and vote. Also watches the disk, and the space that is left. JRaft opens the files when its node starts.
  */
 public final class RaftStorage implements LogState, AutoCloseable {
-    private final Scheduler scheduler;
     private final Path folder;
     private final Store store;
     private final WriteMetrics metrics;
     private final DiskHealth health;
-    private final Snapshots snapshots;
     private final StorageSpace space;
-    private final DownloadGate gate;
-    private final PartialSnapshot partial;
-    private final JRaftParts parts;
-    private volatile @Nullable CommitIndex commitIndex;
-
-    private RaftStorage(
-            Scheduler scheduler,
-            Path folder,
-            Store store,
-            WriteMetrics metrics,
-            DiskHealth health,
-            Snapshots snapshots,
-            NodeConfig.Limits limits,
-            @Nullable PeerConnections connections) {
-        this.scheduler = scheduler;
-        this.folder = folder;
-        this.store = store;
-        this.metrics = metrics;
-        this.health = health;
-        this.snapshots = snapshots;
-        Path snapshotFolder = DataFiles.snapshots(folder);
-        this.space = new StorageSpace(scheduler, limits, store, snapshotFolder, new LogDisk.OfFolder(folder));
-        this.gate = new DownloadGate(space::downloadShortage, store::appliedIndex);
-        this.partial = new PartialSnapshot(scheduler, DataFiles.download(snapshotFolder), gate);
-        this.parts = new JRaftParts(
-                scheduler, connections, metrics, health, partial, snapshots, space.reclaimer(), store, snapshotFolder);
-    }
+    private final CommitIndexAdvancer commitIndexAdvancer = new CommitIndexAdvancer();
+    private final JRaftLogStorage log;
+    private final RaftMeta meta;
+    private volatile @Nullable RaftNode node;
 
     /**
      * Opens no file yet.
      *
-     * @param version of this software, written into snapshots
-     * @param connections to other members, for JRaft; null for a node that contacts no others
+     * @param folder the node's {@code raft} directory
      */
-    public static RaftStorage open(
+    public RaftStorage(
             Scheduler scheduler,
             NodeConfig.Limits limits,
             Path folder,
             Store store,
-            String version,
-            @Nullable PeerConnections connections,
+            DiskHealth health,
             Metrics metrics) {
-        DiskHealth health = new DiskHealth(scheduler);
-        return new RaftStorage(
-                scheduler,
-                folder,
-                store,
-                new WriteMetrics(metrics),
-                health,
-                new Snapshots(scheduler, store, version, health, metrics),
-                limits,
-                connections);
+        this.folder = folder;
+        this.store = store;
+        this.metrics = new WriteMetrics(metrics);
+        this.health = health;
+        this.space =
+                new StorageSpace(scheduler, limits, store, DataFiles.snapshots(folder), new LogDisk.OfFolder(folder));
+        this.log = new JRaftLogStorage(scheduler, DataFiles.log(folder), this.metrics, commitIndexAdvancer, health);
+        this.meta = new RaftMeta(folder, health.vote(), this::isNew);
     }
 
-    /** Through this, JRaft's node opens its files and reaches other members. */
-    public JRaftServiceFactory serviceFactory() {
-        return parts;
+    /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
+    private boolean isNew() {
+        try {
+            return log.isNew()
+                    && store.appliedIndex() == 0
+                    && DataFiles.newestSnapshot(DataFiles.snapshots(folder)) == 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Called as soon as JRaft's node runs, before a leader can send it a snapshot. */
-    public void started(Node jraft) {
-        snapshots.started();
-        CommitIndex index = new CommitIndex(jraft);
-        commitIndex = index;
-        parts.commitIndexAdvancer().started(index::raise);
-    }
-
-    /** Learns what the followers have synced, while this node leads. */
-    @FunctionalInterface
-    public interface Acknowledgements {
-        /** As {@link io.trivet.server.raft.peer.MemberNetwork.ConnectionSource#acknowledged}. */
-        void acknowledged(PeerId member, long term, long index);
-    }
-
-    public void listen(Acknowledgements listener) {
-        parts.listen(listener);
-    }
-
-    /** @param only whether this node may ask a member for its pre-vote; must not block */
-    public void askForVotes(Predicate<PeerId> only) {
-        parts.askForVotes(only);
-    }
-
-    /** Decides when the running node takes snapshots. */
-    public SnapshotSchedule schedule(Node jraft, NodeConfig.Raft config) {
-        return new SnapshotSchedule(scheduler, jraft, store, snapshots, this, space, config);
+    /** Called as soon as the node runs. */
+    public void started(RaftNode running) {
+        node = running;
+        commitIndexAdvancer.started(running::raiseCommitIndex);
     }
 
     public Path folder() {
         return folder;
     }
 
-    /** The log, once JRaft has opened it. */
     public JRaftLogStorage log() {
-        return parts.log();
+        return log;
+    }
+
+    public RaftMeta meta() {
+        return meta;
     }
 
     /** The files of the log, to be read only. */
     public SegmentedLog logFiles() {
-        return parts.log().log();
+        return log.log();
     }
 
     /** Whether this node has voted since its start, for itself or another. */
     public boolean hasVoted() {
-        return parts.hasVoted();
-    }
-
-    /** Lets a member copy the newest snapshot for a minute. Returns its URI, as a leader sends it; null without a snapshot. */
-    public @Nullable String offerSnapshot() throws IOException {
-        try (SnapshotReader newest = parts.snapshotFolders().open()) {
-            return newest == null ? null : newest.generateURIForCopy();
-        }
-    }
-
-    /** See {@link JRaftLogStorage#awaitSynced}. */
-    public void awaitSynced(long index, long term) {
-        parts.log().awaitSynced(index, term);
+        return meta.hasVoted();
     }
 
     public DiskHealth health() {
@@ -161,47 +99,32 @@ public final class RaftStorage implements LogState, AutoCloseable {
 
     @Override
     public long writingNanos() {
-        return parts.log().writingNanos();
+        return log.writingNanos();
     }
 
     /** See {@link JRaftLogStorage#holdsUpFor}. */
     public long holdsUpFor(long committed) {
-        return parts.log().holdsUpFor(committed);
+        return log.holdsUpFor(committed);
     }
 
     @Override
     public long term() {
-        return parts.term();
+        return meta.getTerm();
     }
 
-    /** Known once JRaft's node has {@linkplain #started started}. */
+    /** Known once the node has {@linkplain #started started}. */
     @Override
     public long commitIndex() {
-        return Objects.requireNonNull(commitIndex).get();
+        return Objects.requireNonNull(node).commitIndex();
     }
 
     @Override
     public long bytesAfter(long index) {
-        return parts.log().bytesAfter(index);
+        return log.bytesAfter(index);
     }
 
     public CommitIndexAdvancer commitIndexAdvancer() {
-        return parts.commitIndexAdvancer();
-    }
-
-    public Snapshots snapshots() {
-        return snapshots;
-    }
-
-    /** How much of the leader's snapshot has arrived, while this node receives one or waits for space for it. */
-    public Loading loading() {
-        return partial.loading();
-    }
-
-    /** Why this node has no space for the leader's snapshot, or for more data; empty when it has. */
-    public String shortage() {
-        String download = gate.refusal().shortage();
-        return download.isEmpty() ? space.shortage() : download;
+        return commitIndexAdvancer;
     }
 
     public StorageSpace space() {
@@ -212,10 +135,9 @@ public final class RaftStorage implements LogState, AutoCloseable {
         return metrics;
     }
 
-    /** Gives up the snapshot that is being made. Called before JRaft's node stops, which closes the files. */
+    /** Called before JRaft's node stops, which closes the files. */
     @Override
     public void close() {
         space.close();
-        snapshots.stop();
     }
 }

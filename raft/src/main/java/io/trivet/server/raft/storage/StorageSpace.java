@@ -77,7 +77,7 @@ public final class StorageSpace implements AutoCloseable {
      *
      * @param snapshots the folder of the snapshots
      */
-    StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk) {
+    public StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk) {
         this.limits = limits;
         this.store = store;
         this.snapshots = snapshots;
@@ -99,7 +99,7 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** The thread on which space is freed. That may take long. */
-    TimerThread reclaimer() {
+    public TimerThread reclaimer() {
         return reclaimer;
     }
 
@@ -134,7 +134,7 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** Looks at the disk and the store. One thread at a time. Returns how long until that is due again. */
-    Duration look() {
+    public Duration look() {
         Inodes files = inodes.refresh();
         long free = freeBytes();
         StoreFigures figures = store.figures();
@@ -178,12 +178,12 @@ public final class StorageSpace implements AutoCloseable {
      *
      * @param files how many are missing
      */
-    String downloadShortage(Loading loading, int files) {
+    public String downloadShortage(Loading loading, int files) {
         return downloadShortage(loading, files, store.figures().tableBytes(), limits, disk, inodes.last());
     }
 
     /** The same for a node whose store is not open. */
-    static String downloadShortage(
+    public static String downloadShortage(
             Loading loading, int files, long storeBytes, Limits limits, LogDisk disk, Inodes counted) {
         long bytes = loading.totalBytes() - loading.loadedBytes();
         long free = disk.freeBytes();
@@ -218,7 +218,7 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** Whether there are inodes for a flush, a compaction or a snapshot. Without them the attempt would end the node. */
-    boolean canMakeFiles() {
+    public boolean canMakeFiles() {
         return !inodes.last().areExhausted();
     }
 
@@ -271,7 +271,7 @@ public final class StorageSpace implements AutoCloseable {
      *
      * @param logBytes how long the log is
      */
-    boolean needsSnapshot(long logBytes) {
+    public boolean needsSnapshot(long logBytes) {
         return tight && logBytes + supersededBytes() > worthASnapshot() && canFlush(store.figures());
     }
 

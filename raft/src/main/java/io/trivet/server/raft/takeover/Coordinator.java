@@ -91,7 +91,7 @@ final class Coordinator {
         LogReport own = calls.ownReport().join(); // a crash may have set the store back
         if (lost.stream().anyMatch(id -> own.membership().member(id) != null)) {
             return null;
-        } else if (!own.hasLeader() && own.committed().getTerm() >= latest.firstTerm()) {
+        } else if (!own.hasLeader() && own.committed().term() >= latest.firstTerm()) {
             requireMajority(takeover);
         }
         return latest;
@@ -120,7 +120,7 @@ final class Coordinator {
                 .findAny()
                 .orElseThrow();
         try {
-            return calls.decide(Survey.address(source), folder.identity().admitted(planned))
+            return calls.decide(Members.raft(source), folder.identity().admitted(planned))
                     .join()
                     .successorOf(members.formation(), members.instance());
         } catch (CompletionException e) {

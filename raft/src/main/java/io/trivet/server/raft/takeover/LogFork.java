@@ -1,18 +1,18 @@
 package io.trivet.server.raft.takeover;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
-import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.server.raft.peer.PeerIds;
-import io.trivet.server.raft.storage.JRaftLogStorage;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.node.Voters;
+import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -22,7 +22,6 @@ import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -83,47 +82,31 @@ public final class LogFork {
             while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {
                 next--; // an attempt before a crash has appended it
             }
-            // JRaft tells the state machine of a configuration only by its joint entry, and a lone voter elects itself
-            // at once
-            // only after the final one.
-            LogEntry joint = configuration(formation, takeover);
-            joint.setOldPeers(joint.getPeers());
+            // JRaft tells the state machine of a configuration only by its joint entry.
+            // A lone voter elects itself at once only after the final one.
+            List<Address> voters = formation.members().stream()
+                    .filter(member -> takeover.voters().contains(member.id()))
+                    .map(Members::raft)
+                    .toList();
             log.append(List.of(
-                    record(command(formation, takeover), new LogId(next, formation.firstTerm())),
-                    record(joint, new LogId(next + 1, takeover.term())),
-                    record(configuration(formation, takeover), new LogId(next + 2, takeover.term()))));
+                    EntryCodec.proposal(new EntryId(next, formation.firstTerm()), command(formation, takeover)),
+                    EntryCodec.configuration(new EntryId(next + 1, takeover.term()), new Voters(voters, voters)),
+                    EntryCodec.configuration(new EntryId(next + 2, takeover.term()), new Voters(voters, List.of()))));
         }
     }
 
     private static long term(SegmentedLog log, long index) throws IOException {
-        LogEntry entry = JRaftLogStorage.decode(log.read(index));
+        RaftEntry entry = EntryCodec.decode(log.read(index));
         if (entry == null) {
             throw new IOException("the raft log is damaged at index " + index);
         }
-        return entry.getId().getTerm();
+        return entry.id().term();
     }
 
-    private static LogEntry command(Formation formation, Takeover takeover) {
+    private static byte[] command(Formation formation, Takeover takeover) {
         Command command =
                 new Command.TakeOver(takeover.bump(), new Membership(0, formation.members(), takeover.removed()));
-        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
-        entry.setData(ByteBuffer.wrap(ProposalCodec.encode(
-                new Proposal(takeover.time().toEpochMilli(), takeover.clusterMillis(), List.of(new Write(command))))));
-        return entry;
-    }
-
-    private static LogEntry configuration(Formation formation, Takeover takeover) {
-        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
-        entry.setPeers(formation.members().stream()
-                .filter(member -> takeover.voters().contains(member.id()))
-                .map(member -> PeerIds.of(Survey.address(member)))
-                .toList());
-        return entry;
-    }
-
-    private static LogRecord record(LogEntry entry, LogId id) {
-        entry.setId(id);
-        entry.setChecksum(entry.checksum());
-        return JRaftLogStorage.record(entry);
+        return ProposalCodec.encode(
+                new Proposal(takeover.time().toEpochMilli(), takeover.clusterMillis(), List.of(new Write(command))));
     }
 }

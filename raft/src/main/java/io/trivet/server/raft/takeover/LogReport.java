@@ -1,6 +1,6 @@
 package io.trivet.server.raft.takeover;
 
-import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Membership;
@@ -37,8 +37,8 @@ record LogReport(
         List<String> oldVoters,
         Membership membership,
         long term,
-        LogId committed,
-        List<LogId> tail,
+        EntryId committed,
+        List<EntryId> tail,
         long revision,
         Duration age,
         boolean hasLeader,
@@ -61,7 +61,7 @@ record LogReport(
     private static final int VERSION = 1;
 
     /** The last entry of the log. */
-    LogId last() {
+    EntryId last() {
         return tail.isEmpty() ? committed : tail.get(tail.size() - 1);
     }
 
@@ -69,10 +69,9 @@ record LogReport(
      * Whether the log has a committed entry. One leader has appended all entries of a term, so a log that has one of them has those
      * before it (Ongaro's dissertation, 3.5).
      */
-    boolean has(LogId entry) {
-        return entry.getIndex() <= committed.getIndex()
-                || tail.stream()
-                        .anyMatch(last -> last.getTerm() == entry.getTerm() && last.getIndex() >= entry.getIndex());
+    boolean has(EntryId entry) {
+        return entry.index() <= committed.index()
+                || tail.stream().anyMatch(last -> last.term() == entry.term() && last.index() >= entry.index());
     }
 
     byte[] encode() {
@@ -98,8 +97,8 @@ record LogReport(
                 .toBytes();
     }
 
-    private static void write(LogId entry, ByteWriter out) {
-        out.counter(entry.getIndex()).counter(entry.getTerm());
+    private static void write(EntryId entry, ByteWriter out) {
+        out.counter(entry.index()).counter(entry.term());
     }
 
     static LogReport decode(byte[] bytes) {
@@ -125,7 +124,7 @@ record LogReport(
                 in.hasMore() ? in.text() : "");
     }
 
-    private static LogId entry(ByteReader in) {
-        return new LogId(in.counter(), in.counter());
+    private static EntryId entry(ByteReader in) {
+        return new EntryId(in.counter(), in.counter());
     }
 }

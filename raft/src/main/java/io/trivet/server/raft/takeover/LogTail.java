@@ -1,9 +1,8 @@
 package io.trivet.server.raft.takeover;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.storage.LogManager;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.node.RaftLog;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -33,28 +32,28 @@ import org.jspecify.annotations.Nullable;
  */
 record LogTail(
         long applied,
-        List<LogId> lastOfTerms,
+        List<EntryId> lastOfTerms,
         Membership membership,
         long wallMillis,
         long clusterMillis,
         List<Map.Entry<Long, Command>> accountChanges) {
 
     /** Reads the entries up to an index. Null when a leader or a snapshot has removed one meanwhile. */
-    static @Nullable LogTail read(LogManager log, long lastIndex, Store store) {
+    static @Nullable LogTail read(RaftLog log, long lastIndex, Store store) {
         long applied = store.appliedIndex();
         Membership membership = store.membership();
         long wallMillis = store.wallMillis();
         long clusterMillis = store.time().millis();
-        TreeMap<Long, LogId> lastOfTerms = new TreeMap<>();
+        TreeMap<Long, EntryId> lastOfTerms = new TreeMap<>();
         List<Map.Entry<Long, Command>> accountChanges = new ArrayList<>();
-        for (long index = Math.max(applied + 1, log.getFirstLogIndex()); index <= lastIndex; index++) {
-            LogEntry entry = log.getEntry(index);
+        for (long index = Math.max(applied + 1, log.firstIndex()); index <= lastIndex; index++) {
+            RaftEntry entry = log.entry(index);
             if (entry == null) {
                 return null;
             }
-            lastOfTerms.put(entry.getId().getTerm(), entry.getId());
-            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
-                Proposal proposal = ProposalCodec.decode(entry.getData());
+            lastOfTerms.put(entry.id().term(), entry.id());
+            if (entry.proposal() != null) {
+                Proposal proposal = ProposalCodec.decode(entry.proposal());
                 wallMillis = proposal.wallMillis();
                 clusterMillis = Math.max(clusterMillis, proposal.clusterMillis());
                 for (Write write : proposal.writes()) {

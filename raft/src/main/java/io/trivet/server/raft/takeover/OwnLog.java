@@ -1,17 +1,14 @@
 package io.trivet.server.raft.takeover;
 
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
-import com.alipay.sofa.jraft.core.NodeLog;
-import com.alipay.sofa.jraft.core.Voters;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.storage.LogManager;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.RaftLog;
+import io.trivet.server.raft.node.Voters;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.takeover.LogReport.TokenState;
@@ -36,9 +33,9 @@ public final class OwnLog {
     private final LeaderConnection connection;
     private final Supplier<@Nullable Duration> staleness;
     private final LongSupplier clusterMillis;
-    private final LogManager log;
+    private final RaftLog log;
     private Membership members = Membership.NONE;
-    private @Nullable LogId membersAt;
+    private @Nullable EntryId membersAt;
 
     /**
      * @param staleness the age of the last confirmed read; null before the first
@@ -59,7 +56,7 @@ public final class OwnLog {
         this.storage = storage;
         this.connection = connection;
         this.staleness = staleness;
-        this.log = NodeLog.of(context.jraft());
+        this.log = context.node().log();
     }
 
     /**
@@ -68,13 +65,13 @@ public final class OwnLog {
      */
     public boolean beginsWithOldCluster() {
         long firstTerm = context.members().formation().firstTerm();
-        return firstTerm > 0 && store.appliedTerm() >= firstTerm && log.getFirstLogIndex() == 1;
+        return firstTerm > 0 && store.appliedTerm() >= firstTerm && log.firstIndex() == 1;
     }
 
     /** Whether this node leads, or hears a leader: its log may still change then. Does not block. */
     boolean hasLeader() {
         long silence = context.scheduler().nanoTime() - connection.heardAt();
-        return context.jraft().isLeader(false)
+        return context.node().isLeader()
                 || (!connection.isLost()
                         && silence < config.raft().electionTimeout().toNanos());
     }
@@ -89,18 +86,18 @@ public final class OwnLog {
 
     /** The same, also for a lone voter that has just elected itself, and has not applied its log yet. */
     synchronized Membership loggedMembers() {
-        LogId last = log.getLastLogId(false);
+        EntryId last = log.last();
         if (!last.equals(membersAt)) {
-            LogTail tail = LogTail.read(log, last.getIndex(), store);
+            LogTail tail = LogTail.read(log, last.index(), store);
             members = tail == null ? withSelf(context.members().current()) : members(tail, last);
-            membersAt = tail == null ? null : last.copy();
+            membersAt = tail == null ? null : last;
         }
         return members;
     }
 
-    private Membership members(LogTail tail, LogId last) {
+    private Membership members(LogTail tail, EntryId last) {
         boolean isOfFormation = tail.membership().index() > 0
-                && last.getTerm() >= context.members().formation().firstTerm();
+                && last.term() >= context.members().formation().firstTerm();
         return withSelf(isOfFormation ? tail.membership() : context.members().current());
     }
 
@@ -135,38 +132,38 @@ public final class OwnLog {
         long committed = Math.max(
                 store.appliedIndex(),
                 Math.max(context.raftState().appliedIndex(), context.raftState().committedIndex()));
-        LogId last = log.getLastLogId(true);
-        LogTail tail = LogTail.read(log, last.getIndex(), store);
-        if (tail == null || DataFiles.newestSnapshot(DataFiles.snapshots(storage.folder())) > last.getIndex()) {
+        EntryId last = log.lastSynced();
+        LogTail tail = LogTail.read(log, last.index(), store);
+        if (tail == null || DataFiles.newestSnapshot(DataFiles.snapshots(storage.folder())) > last.index()) {
             throw FailureException.unavailable(Cause.STARTING, "the log of " + context.self() + " is changing");
         }
         long now = Math.max(tail.clusterMillis(), clusterMillis.getAsLong());
         boolean hasEnded = token != null && tail.hasEnded(token, store.accounts(), now);
-        ConfigurationEntry voters = Voters.of(context.jraft());
+        Voters voters = context.node().voters();
         return new LogReport(
                 context.self(),
                 context.members().instance(),
-                context.jraft().getNodeId().getPeerId().toString(),
-                names(voters.getConf()),
-                names(voters.getOldConf()),
+                context.node().self().toString(),
+                names(voters.current()),
+                names(voters.old()),
                 members(tail, last),
                 storage.term(),
-                new LogId(committed, log.getTerm(committed)),
+                new EntryId(committed, log.term(committed)),
                 tail.lastOfTerms().stream()
-                        .filter(entry -> entry.getIndex() > committed)
+                        .filter(entry -> entry.index() > committed)
                         .toList(),
                 store.revision(),
                 age(tail.wallMillis()),
                 hasLeader(),
                 config.auth().isOn() || store.accounts().isOn() || tail.enablesTokens(),
-                storage.shortage(),
+                context.status().shortage(),
                 now,
                 hasEnded ? TokenState.ENDED : TokenState.VALID,
                 obstacle);
     }
 
-    private static List<String> names(Configuration voters) {
-        return voters.listPeers().stream().map(PeerId::toString).toList();
+    private static List<String> names(List<Address> voters) {
+        return voters.stream().map(Address::toString).toList();
     }
 
     /** A node that has had no leader since its start knows only when its last entry was written. */

@@ -6,6 +6,7 @@ import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.disk.Disk;
@@ -104,7 +105,7 @@ final class Succession {
         List<Member> others = successor.hasSource(self.nodeId()) ? successor.members() : List.of();
         return CompletableFuture.allOf(others.stream()
                 .filter(member -> !member.id().equals(self.nodeId()))
-                .map(member -> calls.tell(Survey.address(member), self))
+                .map(member -> calls.tell(Members.raft(member), self))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

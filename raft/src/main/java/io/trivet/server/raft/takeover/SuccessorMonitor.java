@@ -52,7 +52,7 @@ final class SuccessorMonitor {
     void check(Membership known, boolean hasLeader) {
         List<Member> doubtful = others(known).stream()
                 .filter(other -> !hasLeader
-                        || !transport.troubles(List.of(Survey.address(other))).isEmpty())
+                        || !transport.troubles(List.of(Members.raft(other))).isEmpty())
                 .toList();
         if (!doubtful.isEmpty()) {
             ask(doubtful, known, INTERVAL); // this node may serve meanwhile, so it does not wait for long
@@ -76,7 +76,7 @@ final class SuccessorMonitor {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
         CompletableFuture<Void> hasLeader = new CompletableFuture<>();
         CompletableFuture<?>[] answers = asked.stream()
-                .map(member -> calls.presence(Survey.address(member), deadline).thenCompose(presence -> {
+                .map(member -> calls.presence(Members.raft(member), deadline).thenCompose(presence -> {
                     if (presence == null) {
                         return CompletableFuture.completedFuture(null);
                     } else if (presence.isOf(members.formation()) && presence.hasLeader()) {
@@ -98,7 +98,7 @@ final class SuccessorMonitor {
         }
         Deadline deadline = Deadline.after(patience, scheduler);
         CompletableFuture<?>[] asked = others(witnesses.known()).stream()
-                .map(other -> calls.presence(Survey.address(other), deadline).thenAccept(answer -> {
+                .map(other -> calls.presence(Members.raft(other), deadline).thenAccept(answer -> {
                     if (answer != null) {
                         answers.put(other, answer);
                     }

@@ -2,8 +2,8 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.TokenVersion;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class Survey {
         try {
             Map<Member, CompletableFuture<RollCall>> answers = new LinkedHashMap<>();
             members.forEach(member ->
-                    answers.put(member, Tasks.on(threads, () -> RollCall.of(address(member), calls, deadline))));
+                    answers.put(member, Tasks.on(threads, () -> RollCall.of(Members.raft(member), calls, deadline))));
             Map<Member, Presence> present = new LinkedHashMap<>();
             answers.forEach((member, answer) -> note(member, answer.join(), present));
             return present;
@@ -115,7 +115,7 @@ final class Survey {
         Map<Member, CompletableFuture<LogReport>> answers = new LinkedHashMap<>();
         present.forEach((member, presence) -> {
             if (presence.isOf(own)) {
-                answers.put(member, calls.report(address(member), token));
+                answers.put(member, calls.report(Members.raft(member), token));
             } else if (own.hasFounder(presence.identity().instance())) {
                 starting.add(member.id()); // it has not heard of this formation yet
             }
@@ -127,9 +127,5 @@ final class Survey {
                 starting.add(member.id());
             }
         });
-    }
-
-    static Address address(Member member) {
-        return Address.parse(member.raft());
     }
 }

@@ -225,7 +225,7 @@ final class TakeoverPlan {
     }
 
     private void requireDataAndSpace() {
-        if (left.get(0).last().getIndex() == 0) {
+        if (left.get(0).last().index() == 0) {
             throw TakeoverRefusal.NO_DATA.because(
                     "no member that answers has received any data; restore a backup with bin/restore");
         }
@@ -274,7 +274,7 @@ final class TakeoverPlan {
                         .toList(),
                 ids(lost),
                 joined(membership.removed(), lost.stream().map(Member::instance).filter(known -> !known.isEmpty())),
-                highest(report -> report.committed().getIndex()),
+                highest(report -> report.committed().index()),
                 highest(LogReport::revision),
                 left.stream().map(LogReport::age).min(Duration::compareTo).orElseThrow(),
                 Math.max(highest(LogReport::term), own.firstTerm()) + SKIPPED_TERMS,
@@ -290,8 +290,8 @@ final class TakeoverPlan {
 
     /** A node without a log gives no vote to a candidate that it does not know. */
     private static boolean isNear(LogReport report, LogReport source) {
-        long last = report.last().getIndex();
-        return last > 0 && source.last().getIndex() - last <= MAX_VOTER_LAG;
+        long last = report.last().index();
+        return last > 0 && source.last().index() - last <= MAX_VOTER_LAG;
     }
 
     private long highest(ToLongFunction<LogReport> figure) {

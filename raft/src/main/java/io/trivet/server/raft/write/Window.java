@@ -1,6 +1,6 @@
 package io.trivet.server.raft.write;
 
-import com.alipay.sofa.jraft.entity.PeerId;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class Window {
     private static final long MAX_LINGER_NANOS = Duration.ofMillis(20).toNanos();
 
     /** Null while this node knows none. */
-    final @Nullable PeerId leader;
+    final @Nullable Address leader;
 
     /** Whether the leader is this node. */
     final boolean isHere;
@@ -46,7 +46,7 @@ final class Window {
 
     private int expectedWrites;
 
-    Window(@Nullable PeerId leader, boolean isHere) {
+    Window(@Nullable Address leader, boolean isHere) {
         this.leader = leader;
         this.isHere = isHere;
         this.closedBy = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;

@@ -1,10 +1,10 @@
 package io.trivet.server.raft.write;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
@@ -171,7 +171,7 @@ public final class WriteQueue {
 
     /** Asks which node leads, and opens a new window if that has changed. */
     private void followLeader() {
-        PeerId leader = sender.leader();
+        Address leader = sender.leader();
         if (Objects.equals(leader, window.leader)) {
             return;
         }

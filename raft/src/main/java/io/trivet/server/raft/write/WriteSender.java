@@ -1,7 +1,7 @@
 package io.trivet.server.raft.write;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Proposer;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the batches of a {@link WriteQueue} to the leader's log: {@link JRaftSender} in a node, and a simulated Raft in
+ * Takes the batches of a {@link WriteQueue} to the leader's log: {@link RaftSender} in a node, and a simulated Raft in
  * {@code bin/simulate}. It sends a batch once. Thread-safe; no method blocks.
  *
  * <p>The future of a batch has the outcomes in the order of the writes. It fails with {@link Failure.Unavailable} only if
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface WriteSender extends Proposer {
     /** This node. */
-    PeerId self();
+    Address self();
 
     /** The leader, as far as this node knows; null when it knows none. */
-    @Nullable PeerId leader();
+    @Nullable Address leader();
 
     /**
      * Appends writes to this node's log, as one entry. Completes when they are applied or this node stops leading.
@@ -34,7 +34,7 @@ public interface WriteSender extends Proposer {
     CompletableFuture<List<Outcome>> append(List<Write> writes);
 
     /** Has another member append writes, as one message. Completes soon after the deadline at the latest. */
-    CompletableFuture<List<Outcome>> forward(PeerId leader, List<Write> writes, Deadline deadline);
+    CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline);
 
     @Override
     default CompletableFuture<Outcome> proposeHere(Command command, Deadline deadline) {

@@ -3,7 +3,7 @@
  *
  * <ol>
  *   <li>{@code ClusterLog} adds the write to {@link WriteQueue}, which puts it into a batch when {@link Window} says so.
- *   <li>{@link JRaftSender} appends the batch if this node leads and {@link SpaceGate} lets it pass. Otherwise it sends
+ *   <li>{@link RaftSender} appends the batch if this node leads and {@link SpaceGate} lets it pass. Otherwise it sends
  *       the batch to the leader, where {@code PeerService} adds it to that node's queue.
  *   <li>JRaft has a majority sync the entry, each in its {@code JRaftLogStorage}.
  *   <li>{@link LogApplier} applies the entry to the {@code Store}, on every member.

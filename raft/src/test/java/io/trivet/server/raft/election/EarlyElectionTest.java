@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.Voter;
+import io.trivet.server.raft.node.Voters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,9 +48,9 @@ class EarlyElectionTest {
     /** Without the leader that has ended. */
     private final List<Member> members = new ArrayList<>();
 
-    private final List<PeerId> candidates = new ArrayList<>();
-    private ConfigurationEntry voters = new ConfigurationEntry();
-    private @Nullable PeerId former;
+    private final List<Address> candidates = new ArrayList<>();
+    private Voters voters = new Voters(List.of(), List.of());
+    private @Nullable Address former;
     private @Nullable Member leader;
     private boolean isDeposed;
     private boolean leaderHasEnded = true;
@@ -74,12 +73,12 @@ class EarlyElectionTest {
         former = null;
         isDeposed = false;
         now = 0;
-        Configuration all = new Configuration();
+        List<Address> all = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            all.addPeer(new PeerId("10.0.0." + i, 7000));
+            all.add(new Address("10.0.0." + i, 7000));
         }
-        voters = new ConfigurationEntry(new LogId(1, 1), all, new Configuration());
-        for (PeerId member : all.getPeers()) {
+        voters = new Voters(all, List.of());
+        for (Address member : all) {
             members.add(new Member(member));
         }
     }
@@ -114,20 +113,20 @@ class EarlyElectionTest {
 
     /** A member, with as much of JRaft as an election needs. */
     private final class Member implements Voter {
-        private final PeerId self;
+        private final Address self;
         private final EarlyElection election;
         private long term = TERM;
-        private LogId log = new LogId(100, TERM);
+        private EntryId log = new EntryId(100, TERM);
         private long syncedAt;
         private boolean isUp;
         private boolean hearsLeader;
         private boolean hasJustHeardLeader;
         private boolean receivesSnapshot;
         private boolean isOld;
-        private @Nullable PeerId votedFor;
+        private @Nullable Address votedFor;
         private int votes;
 
-        Member(PeerId self) {
+        Member(Address self) {
             this.self = self;
             this.election = new EarlyElection(
                     this,
@@ -156,12 +155,12 @@ class EarlyElectionTest {
         }
 
         @Override
-        public PeerId self() {
+        public Address self() {
             return self;
         }
 
         @Override
-        public @Nullable PeerId leader() {
+        public @Nullable Address leader() {
             if (this == leader) {
                 return self;
             }
@@ -184,50 +183,39 @@ class EarlyElectionTest {
         }
 
         @Override
-        public @Nullable LogId lastEntry() {
+        public @Nullable EntryId lastEntry() {
             return now < syncedAt ? null : log;
         }
 
         @Override
-        public ConfigurationEntry voters() {
+        public Voters voters() {
             return voters;
         }
 
         /** Members that have just started have no connections yet. */
         @Override
-        public boolean connect(PeerId other) {
+        public boolean connect(Address other) {
             return former != null;
         }
 
         @Override
-        public void ask(PeerId other, long inTerm, LogId last, Consumer<RequestVoteResponse> answer) {
-            RequestVoteRequest request = RequestVoteRequest.newBuilder()
-                    .setPreVote(true)
-                    .setGroupId("test")
-                    .setServerId(self.toString())
-                    .setPeerId(other.toString())
-                    .setTerm(inTerm + 1)
-                    .setLastLogIndex(last.getIndex())
-                    .setLastLogTerm(last.getTerm())
-                    .build();
+        public void ask(Address other, long inTerm, EntryId last, Consumer<PreVote.Response> answer) {
+            PreVote request = new PreVote(self, inTerm + 1, last);
             after(
                     delay(),
                     () -> members.stream()
                             .filter(each -> each.isUp && each.self.equals(other))
                             .forEach(each -> {
-                                RequestVoteResponse response = each.answer(request);
+                                PreVote.Response response = each.answer(request);
                                 after(delay(), () -> answer.accept(response));
                             }));
         }
 
-        private RequestVoteResponse answer(RequestVoteRequest request) {
-            LogId last = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
-            boolean jraft = !hasJustHeardLeader && request.getTerm() >= term && last.compareTo(log) >= 0;
-            boolean granted = isOld || request.getTerm() < term ? jraft : election.grants(request, jraft);
-            return RequestVoteResponse.newBuilder()
-                    .setTerm(term)
-                    .setGranted(granted)
-                    .build();
+        private PreVote.Response answer(PreVote request) {
+            EntryId last = request.last();
+            boolean jraft = !hasJustHeardLeader && request.term() >= term && last.compareTo(log) >= 0;
+            boolean granted = isOld || request.term() < term ? jraft : election.grants(request, jraft);
+            return new PreVote.Response(term, granted);
         }
 
         @Override
@@ -243,9 +231,9 @@ class EarlyElectionTest {
         }
 
         @Override
-        public void enterTermOf(PeerId other, long inTerm, RequestVoteResponse answer) {
+        public void enterTermOf(Address other, long inTerm, long later) {
             if (inTerm == term && this != leader) {
-                enter(answer.getTerm());
+                enter(later);
             }
         }
 
@@ -272,9 +260,9 @@ class EarlyElectionTest {
         }
 
         private void count(long inTerm) {
-            if (term == inTerm && ++votes == voters.getConf().size() / 2 + 1) {
+            if (term == inTerm && ++votes == voters.current().size() / 2 + 1) {
                 leader = this;
-                log = new LogId(log.getIndex() + 1, term);
+                log = new EntryId(log.index() + 1, term);
                 members.stream().filter(each -> each.isUp && each != this).forEach(each -> each.hear(this));
             }
         }
@@ -323,7 +311,7 @@ class EarlyElectionTest {
             for (int round = 0; round < ROUNDS; round++) {
                 cluster(size);
                 for (Member each : members) {
-                    each.log = new LogId(100 + random.nextInt(3), TERM);
+                    each.log = new EntryId(100 + random.nextInt(3), TERM);
                     each.syncedAt = random.nextInt(50) * MILLIS;
                 }
                 crash(random.nextInt(30));
@@ -339,7 +327,7 @@ class EarlyElectionTest {
             for (int round = 0; round < ROUNDS; round++) {
                 clusterWithoutLeader(size);
                 boolean isNew = random.nextBoolean();
-                members.forEach(each -> each.log = isNew ? new LogId() : new LogId(100 + random.nextInt(3), TERM));
+                members.forEach(each -> each.log = isNew ? EntryId.NONE : new EntryId(100 + random.nextInt(3), TERM));
                 start(random.nextInt(500));
                 assertOneStandsAndWins();
             }
@@ -353,7 +341,7 @@ class EarlyElectionTest {
             for (int round = 0; round < ROUNDS; round++) {
                 clusterWithoutLeader(size);
                 for (Member each : members) {
-                    each.log = new LogId(100 + random.nextInt(3), TERM);
+                    each.log = new EntryId(100 + random.nextInt(3), TERM);
                     each.term += random.nextInt(3);
                 }
                 start(random.nextInt(500));
@@ -380,7 +368,7 @@ class EarlyElectionTest {
         clusterWithoutLeader(3);
         Member survivor = members.get(0);
         survivor.isUp = true;
-        survivor.log = new LogId(200, TERM);
+        survivor.log = new EntryId(200, TERM);
         after(0, members.get(1)::start);
         run();
         assertOneStandsAndWins();
@@ -440,7 +428,7 @@ class EarlyElectionTest {
     void when_aFollowerWasReceivingASnapshot_then_anotherStands() {
         cluster(3);
         members.get(0).receivesSnapshot = true;
-        members.get(0).log = new LogId(5, 1);
+        members.get(0).log = new EntryId(5, 1);
         crash(10);
         assertEquals(List.of(members.get(1).self), candidates);
     }
@@ -449,11 +437,7 @@ class EarlyElectionTest {
     @Test
     void when_votersChange_then_aMajorityOfBothSetsIsNeeded() {
         cluster(3);
-        Configuration old = new Configuration();
-        for (PeerId peer : List.of(former, members.get(0).self, new PeerId("10.0.1.1", 7000))) {
-            old.addPeer(peer);
-        }
-        voters = new ConfigurationEntry(new LogId(1, 1), voters.getConf(), old);
+        voters = new Voters(voters.current(), List.of(former, members.get(0).self, new Address("10.0.1.1", 7000)));
         crash(10);
         assertEquals(List.of(), candidates);
     }
@@ -461,9 +445,9 @@ class EarlyElectionTest {
     @Test
     void when_aNodeHasNoVote_then_itDoesNotStand() {
         cluster(4);
-        Configuration three = voters.getConf().copy();
-        three.removePeer(members.get(0).self);
-        voters = new ConfigurationEntry(new LogId(1, 1), three, new Configuration());
+        List<Address> three = new ArrayList<>(voters.current());
+        three.remove(members.get(0).self);
+        voters = new Voters(three, List.of());
         crash(10);
         assertFalse(candidates.contains(members.get(0).self));
         assertEquals(1, candidates.size());

@@ -3,18 +3,18 @@ package io.trivet.server.raft.election;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SupportedCandidateTest {
-    private static final PeerId FIRST = new PeerId("10.0.0.1", 7000);
-    private static final PeerId SELF = new PeerId("10.0.0.2", 7000);
-    private static final PeerId LAST = new PeerId("10.0.0.3", 7000);
-    private static final LogId OWN = new LogId(10, 2);
+    private static final Address FIRST = new Address("10.0.0.1", 7000);
+    private static final Address SELF = new Address("10.0.0.2", 7000);
+    private static final Address LAST = new Address("10.0.0.3", 7000);
+    private static final EntryId OWN = new EntryId(10, 2);
 
     private final ManualScheduler clock = new ManualScheduler();
     private final SupportedCandidate supported = new SupportedCandidate(SELF, clock);
@@ -39,19 +39,19 @@ class SupportedCandidateTest {
 
     @Test
     void when_logsDiffer_then_theLongerOneCounts() {
-        assertFalse(supported.supports(FIRST, 2, new LogId(9, 2), OWN));
-        assertFalse(supported.supports(FIRST, 2, new LogId(20, 1), OWN));
-        assertTrue(supported.supports(LAST, 2, new LogId(11, 2), OWN));
+        assertFalse(supported.supports(FIRST, 2, new EntryId(9, 2), OWN));
+        assertFalse(supported.supports(FIRST, 2, new EntryId(20, 1), OWN));
+        assertTrue(supported.supports(LAST, 2, new EntryId(11, 2), OWN));
     }
 
     @Test
     void when_itSupportsACandidate_then_noOtherUntilItAsksNoMore() {
-        assertTrue(supported.supports(LAST, 2, new LogId(11, 2), OWN));
+        assertTrue(supported.supports(LAST, 2, new EntryId(11, 2), OWN));
         hold(1);
-        assertFalse(supported.supports(FIRST, 2, new LogId(12, 2), OWN));
-        assertTrue(supported.supports(LAST, 2, new LogId(11, 2), OWN));
+        assertFalse(supported.supports(FIRST, 2, new EntryId(12, 2), OWN));
+        assertTrue(supported.supports(LAST, 2, new EntryId(11, 2), OWN));
         hold(1);
-        assertFalse(supported.supports(FIRST, 2, new LogId(12, 2), OWN));
+        assertFalse(supported.supports(FIRST, 2, new EntryId(12, 2), OWN));
         hold(2);
         assertTrue(supported.mayStand(2));
         assertTrue(supported.supports(FIRST, 2, OWN, OWN));
@@ -70,7 +70,7 @@ class SupportedCandidateTest {
     @Test
     void when_anElectionBegins_then_itSupportsNobodyElse() {
         assertTrue(supported.decide(2));
-        assertFalse(supported.supports(FIRST, 2, new LogId(11, 2), OWN));
+        assertFalse(supported.supports(FIRST, 2, new EntryId(11, 2), OWN));
         assertFalse(supported.decide(2));
     }
 }

@@ -3,7 +3,6 @@ package io.trivet.server.raft.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -83,8 +82,7 @@ class ClusterProbeTest {
                 status(Role.LEARNER, 3, "a", 13, 13));
         assertEquals(PeerIds.of(member("d").raft()), ClusterAdmin.successor(cluster));
         assertEquals(
-                PeerId.ANY_PEER,
-                ClusterAdmin.successor(combine(status(Role.LEADER, 3, "a", 12, 12), MemberStatus.UNREACHABLE)));
+                null, ClusterAdmin.successor(combine(status(Role.LEADER, 3, "a", 12, 12), MemberStatus.UNREACHABLE)));
     }
 
     @Test

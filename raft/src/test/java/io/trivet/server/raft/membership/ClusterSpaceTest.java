@@ -2,7 +2,6 @@ package io.trivet.server.raft.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -67,7 +66,7 @@ class ClusterSpaceTest implements OwnCondition {
         leadership.started(1);
         other = status("its disk is full");
         look();
-        leadership.stopped(Status.OK());
+        leadership.stopped(Leadership.End.LOSS, "another leads");
         own = "";
         space.reset();
         leadership.started(2);

@@ -3,7 +3,6 @@ package io.trivet.server.raft.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -64,7 +63,7 @@ class TimeBehindTest {
     @Test
     void when_aMemberLacksEntriesOfAnEarlierTerm_then_onlyItKnowsTheirAge() {
         run(2, 1, 100);
-        leadership.stopped(Status.OK());
+        leadership.stopped(Leadership.End.LOSS, "another leads");
         answer(committed, Map.of());
         assertEquals(Map.of(), behind.known());
         leadership.started(2);

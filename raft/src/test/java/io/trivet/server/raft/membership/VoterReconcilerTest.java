@@ -6,22 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.Closure;
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.entity.NodeId;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,55 +24,51 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which steps the leader takes, and what whoever asked is told. JRaft itself is played by a proxy. */
+/** Which steps the leader takes, and what whoever asked is told.  */
 class VoterReconcilerTest implements MemberSource {
-    private static final PeerId PEER1 = new PeerId("127.0.0.1", 1);
-    private static final PeerId PEER2 = new PeerId("127.0.0.1", 2);
-    private static final PeerId PEER3 = new PeerId("127.0.0.1", 3);
+    private static final Address PEER1 = new Address("127.0.0.1", 1);
+    private static final Address PEER2 = new Address("127.0.0.1", 2);
+    private static final Address PEER3 = new Address("127.0.0.1", 3);
 
     private final ManualScheduler clock = new ManualScheduler();
     private final Leadership leadership = new Leadership(clock, "n1", peer -> null);
     private final LeaderDrain drain = new LeaderDrain(clock);
     private final List<String> steps = new ArrayList<>();
-    private final List<Closure> ends = new ArrayList<>();
+    private final List<CompletableFuture<Void>> ends = new ArrayList<>();
     private final List<Command> proposed = new ArrayList<>();
-    private List<PeerId> voting = List.of(PEER1, PEER2);
-    private List<PeerId> observing = List.of();
-    private Membership desired = membership("n1", "n2");
-    private final NodeOptions options = new NodeOptions();
-    private long lastIndex = 5_000;
-    private long appliedThere = lastIndex;
-    private boolean reachable = true;
-    private boolean leads = true;
 
-    private final Node jraft = (Node) Proxy.newProxyInstance(
-            Node.class.getClassLoader(), new Class<?>[] {Node.class}, (proxy, method, arguments) -> {
-                switch (method.getName()) {
-                    case "listPeers":
-                        if (!leads) {
-                            throw new IllegalStateException("Not leader");
-                        }
-                        return voting;
-                    case "getNodeId":
-                        return new NodeId("test", PEER1);
-                    case "listLearners":
-                        return observing;
-                    case "getLastLogIndex":
-                        return lastIndex;
-                    case "getOptions":
-                        return options;
-                    case "addPeer", "removePeer", "addLearners", "removeLearners":
-                        steps.add(method.getName() + " " + arguments[0]);
-                        ends.add((Closure) arguments[1]);
-                        return null;
-                    default:
-                        throw new UnsupportedOperationException(method.getName());
-                }
-            });
+    private Membership desired = membership("n1", "n2");
+    private int catchUpMargin;
+
+    private long appliedThere = 5_000;
+    private boolean reachable = true;
+
+    private final PlayedNode node = new PlayedNode(PEER1) {
+        @Override
+        public CompletableFuture<Void> addVoter(Address member, int margin) {
+            catchUpMargin = margin;
+            return step("addVoter", member);
+        }
+
+        @Override
+        public CompletableFuture<Void> removeVoter(Address member) {
+            return step("removeVoter", member);
+        }
+
+        @Override
+        public CompletableFuture<Void> addObserver(Address member) {
+            return step("addObserver", member);
+        }
+
+        @Override
+        public CompletableFuture<Void> removeObserver(Address member) {
+            return step("removeObserver", member);
+        }
+    };
 
     private final VoterReconciler reconciler = new VoterReconciler(
             clock,
-            jraft,
+            node,
             this,
             leadership,
             drain,
@@ -102,6 +92,9 @@ class VoterReconcilerTest implements MemberSource {
 
     @BeforeEach
     void lead() {
+        node.leads = true;
+        node.voting = List.of(PEER1, PEER2);
+        node.lastIndex = appliedThere;
         leadership.started(1);
     }
 
@@ -121,8 +114,8 @@ class VoterReconcilerTest implements MemberSource {
         reconciler.run();
         reconciler.run();
         assertEquals(List.of(new Command.Compact(0)), proposed);
-        end(Status.OK());
-        voting = List.of(PEER1, PEER2, PEER3);
+        end();
+        node.voting = List.of(PEER1, PEER2, PEER3);
         reconciler.run();
         assertEquals(1, proposed.size());
     }
@@ -131,11 +124,11 @@ class VoterReconcilerTest implements MemberSource {
     @Test
     void when_newVoterLacksEntries_then_nothingIsAppendedUntilItHasThem() {
         desired = membership("n1", "n2", "n3");
-        appliedThere = lastIndex - 1;
+        appliedThere = node.lastIndex - 1;
         reconciler.run();
         reconciler.run();
         assertEquals(List.of(), proposed);
-        appliedThere = lastIndex;
+        appliedThere = node.lastIndex;
         reconciler.run();
         assertEquals(List.of(new Command.Compact(0)), proposed);
     }
@@ -143,10 +136,10 @@ class VoterReconcilerTest implements MemberSource {
     /** Or its vote counts before it has any data, and a leader that was alone can commit nothing. */
     @Test
     void when_theLogIsShort_then_aNewVoterNeedsMostOfIt() {
-        lastIndex = 50;
+        node.lastIndex = 50;
         desired = membership("n1", "n2", "n3");
         reconciler.run();
-        assertEquals(5, options.getCatchupMargin());
+        assertEquals(5, catchUpMargin);
     }
 
     /** sofa-jraft holds its lock while it connects to a new voter: every write and read would wait a second. */
@@ -158,61 +151,61 @@ class VoterReconcilerTest implements MemberSource {
         assertEquals(List.of(), steps);
         reachable = true;
         reconciler.run();
-        assertEquals(List.of("addPeer 127.0.0.1:3"), steps);
+        assertEquals(List.of("addVoter 127.0.0.1:3"), steps);
     }
 
     @Test
     void when_stepFails_then_theNextTryWaits() {
         desired = membership("n1", "n2", "n3");
         reconciler.run();
-        end(new Status(RaftError.ECATCHUP, "it does not catch up"));
+        fail("it does not catch up");
         clock.advance(Duration.ofMillis(4_999));
         reconciler.run();
-        assertEquals(List.of("addPeer 127.0.0.1:3"), steps);
+        assertEquals(List.of("addVoter 127.0.0.1:3"), steps);
         clock.advance(Duration.ofMillis(1));
         reconciler.run();
-        assertEquals(List.of("addPeer 127.0.0.1:3", "addPeer 127.0.0.1:3"), steps);
+        assertEquals(List.of("addVoter 127.0.0.1:3", "addVoter 127.0.0.1:3"), steps);
     }
 
     /** JRaft would end the replication to a learner that gets a vote in one step. */
     @Test
     void when_anObserverIsToVote_then_itIsRemovedBefore_andWhoAskedIsToldOnceItVotes() {
-        observing = List.of(PEER3);
+        node.observing = List.of(PEER3);
         desired = membership("n1", "n2", "n3");
         CompletableFuture<Void> votes = reconciler.ensureVotes(PEER3);
-        observing = List.of();
-        end(Status.OK());
-        assertEquals(List.of("removeLearners [127.0.0.1:3]", "addPeer 127.0.0.1:3"), steps);
+        node.observing = List.of();
+        end();
+        assertEquals(List.of("removeObserver 127.0.0.1:3", "addVoter 127.0.0.1:3"), steps);
         assertFalse(votes.isDone());
-        voting = List.of(PEER1, PEER2, PEER3);
-        end(Status.OK());
+        node.voting = List.of(PEER1, PEER2, PEER3);
+        end();
         votes.join();
     }
 
     @Test
     void when_anObserverIsToVote_then_messagesDoNotSayThatItIsRemoved() {
-        observing = List.of(PEER3);
+        node.observing = List.of(PEER3);
         desired = membership("n1", "n2", "n3");
         CompletableFuture<Void> votes = reconciler.ensureVotes(PEER3);
-        end(new Status(RaftError.EBUSY, "another change"));
+        fail("another change");
         String told = assertThrows(CompletionException.class, votes::join).getMessage();
         assertTrue(told.contains("preparing the observer n3 for its vote did not succeed: another change"), told);
     }
 
     @Test
     void when_aVoterIsToObserve_then_itLosesItsVoteBefore() {
-        voting = List.of(PEER1, PEER2, PEER3);
+        node.voting = List.of(PEER1, PEER2, PEER3);
         Member third = membership("n3").members().get(0).observing(true);
         List<Member> members = new ArrayList<>(desired.members());
         members.add(third);
         desired = new Membership(7, members, List.of());
         reconciler.run();
-        voting = List.of(PEER1, PEER2);
-        end(Status.OK());
+        node.voting = List.of(PEER1, PEER2);
+        end();
         reconciler.run();
-        assertEquals(List.of("removePeer 127.0.0.1:3", "addLearners [127.0.0.1:3]"), steps);
-        observing = List.of(PEER3);
-        end(Status.OK());
+        assertEquals(List.of("removeVoter 127.0.0.1:3", "addObserver 127.0.0.1:3"), steps);
+        node.observing = List.of(PEER3);
+        end();
         reconciler.run();
         assertEquals(2, steps.size());
     }
@@ -221,7 +214,7 @@ class VoterReconcilerTest implements MemberSource {
     void when_anObserverDoesNotCatchUp_then_whoAskedForItsVoteIsToldThatItIsOpen() {
         desired = membership("n1", "n2", "n3");
         CompletableFuture<Void> votes = reconciler.ensureVotes(PEER3);
-        end(new Status(RaftError.ECATCHUP, "it does not catch up"));
+        fail("it does not catch up");
         assertUnknown(votes);
     }
 
@@ -230,9 +223,9 @@ class VoterReconcilerTest implements MemberSource {
         desired = membership("n1");
         CompletableFuture<Void> removed = reconciler.ensureRemoved(PEER2);
         reconciler.run();
-        assertEquals(List.of("removePeer 127.0.0.1:2"), steps);
+        assertEquals(List.of("removeVoter 127.0.0.1:2"), steps);
         assertFalse(removed.isDone());
-        end(Status.OK());
+        end();
         removed.join();
     }
 
@@ -240,17 +233,17 @@ class VoterReconcilerTest implements MemberSource {
     void when_theLeaderIsRemoved_then_itsEntriesEndFirst_butNotWhenAnotherMemberIs() {
         CompletableFuture<Void> entry = new CompletableFuture<>();
         drain.append(() -> entry);
-        voting = List.of(PEER1, PEER2, PEER3);
+        node.voting = List.of(PEER1, PEER2, PEER3);
         desired = membership("n1", "n2");
         reconciler.run();
-        end(Status.OK());
+        end();
 
-        voting = List.of(PEER1, PEER2);
+        node.voting = List.of(PEER1, PEER2);
         desired = membership("n2");
         reconciler.run();
-        assertEquals(List.of("removePeer 127.0.0.1:3"), steps);
+        assertEquals(List.of("removeVoter 127.0.0.1:3"), steps);
         entry.complete(null);
-        assertEquals(List.of("removePeer 127.0.0.1:3", "removePeer 127.0.0.1:1"), steps);
+        assertEquals(List.of("removeVoter 127.0.0.1:3", "removeVoter 127.0.0.1:1"), steps);
     }
 
     @Test
@@ -259,11 +252,11 @@ class VoterReconcilerTest implements MemberSource {
         reconciler.run();
         desired = membership("n1", "n3");
         CompletableFuture<Void> removed = reconciler.ensureRemoved(PEER2);
-        assertEquals(List.of("addPeer 127.0.0.1:3"), steps);
-        end(new Status(RaftError.ECATCHUP, "it does not catch up"));
-        assertEquals(List.of("addPeer 127.0.0.1:3", "removePeer 127.0.0.1:2"), steps);
+        assertEquals(List.of("addVoter 127.0.0.1:3"), steps);
+        fail("it does not catch up");
+        assertEquals(List.of("addVoter 127.0.0.1:3", "removeVoter 127.0.0.1:2"), steps);
         assertFalse(removed.isDone());
-        end(Status.OK());
+        end();
         removed.join();
     }
 
@@ -271,7 +264,7 @@ class VoterReconcilerTest implements MemberSource {
     @Test
     void when_leadershipIsLostBeforeTheVoteIsTaken_then_theOutcomeIsUnknown() {
         desired = membership("n1");
-        leads = false;
+        node.leads = false;
         assertUnknown(reconciler.ensureRemoved(PEER2));
     }
 
@@ -279,17 +272,14 @@ class VoterReconcilerTest implements MemberSource {
     void when_takingTheVoteFails_then_theOutcomeIsUnknown() {
         desired = membership("n1");
         CompletableFuture<Void> removed = reconciler.ensureRemoved(PEER2);
-        end(new Status(RaftError.EPERM, "Not leader"));
+        fail("Not leader");
         assertUnknown(removed);
     }
 
     @Test
     void when_leaderHasTakenItsOwnVote_then_thatIsNoFailure() {
-        leads = false;
-        Configuration others = new Configuration();
-        others.addPeer(PEER2);
-        others.addPeer(PEER3);
-        leadership.votersCommitted(others);
+        node.leads = false;
+        leadership.votersCommitted(List.of(PEER2, PEER3));
         assertTrue(reconciler.ensureRemoved(PEER1).isDone());
         reconciler.ensureRemoved(PEER1).join();
     }
@@ -299,8 +289,18 @@ class VoterReconcilerTest implements MemberSource {
         assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));
     }
 
-    private void end(Status status) {
-        ends.get(ends.size() - 1).run(status);
+    private void end() {
+        ends.get(ends.size() - 1).complete(null);
+    }
+
+    private void fail(String reason) {
+        ends.get(ends.size() - 1).completeExceptionally(FailureException.unknown(reason));
+    }
+
+    private CompletableFuture<Void> step(String name, Address member) {
+        steps.add(name + " " + member);
+        ends.add(new CompletableFuture<>());
+        return ends.get(ends.size() - 1);
     }
 
     private static Membership membership(String... ids) {

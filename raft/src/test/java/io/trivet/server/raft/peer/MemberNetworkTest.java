@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
@@ -18,6 +16,9 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Message;
 import io.trivet.server.transport.PeerConnections;
@@ -56,7 +57,7 @@ class MemberNetworkTest {
             network.takePartInRaft(
                     never -> {},
                     new NoLeader(),
-                    new RaftGuards(any -> true, any -> true, any -> true, any -> true, term -> false),
+                    new RaftGuards(any -> true, any -> true, any -> true, any -> true, any -> true, term -> false),
                     0);
             ask(address, PingRequest.newBuilder().setSendTimestamp(1).build());
             ask(
@@ -144,18 +145,23 @@ class MemberNetworkTest {
         };
         Address member = TestMembers.freeAddress();
         client.invokeAsync(new Endpoint(member.host(), member.port()), request, callback, PATIENCE.toMillis());
-        assertTrue(failed.get().getMessage().contains("has not heard"));
+        assertTrue(failed.get().getMessage().contains("may not ask"));
     }
 
     private static final class NoLeader implements PreVoteRules {
         @Override
-        public PeerId leader() {
+        public Address leader() {
             return null;
         }
 
         @Override
-        public boolean grants(RequestVoteRequest request, boolean granted) {
+        public boolean grants(PreVote request, boolean granted) {
             return granted;
+        }
+
+        @Override
+        public EntryId lastEntry() {
+            return EntryId.NONE;
         }
     }
 
@@ -166,12 +172,15 @@ class MemberNetworkTest {
         }
 
         @Override
-        public LogEntry entry(long index) {
+        public RaftEntry entry(long index) {
             return null;
         }
 
         @Override
-        public boolean mayAskForVote(PeerId member) {
+        public void acknowledged(Address member, long term, long index) {}
+
+        @Override
+        public boolean mayAskForVote(Address member) {
             return false;
         }
     }

@@ -2,15 +2,15 @@ package io.trivet.server.raft.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.alipay.sofa.jraft.Node;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.PlayedLog;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.StoreOptions;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class CommitProbeTest implements ChangeListener {
     private final List<Consumer<Result>> questions = new ArrayList<>();
     private final PlayedLog log = new PlayedLog();
     private boolean isAwaiting = true;
-    private boolean leads;
+    private final PlayedNode node = new PlayedNode(new Address("127.0.0.1", 1));
     private Store store;
     private CommitProbe probe;
 
@@ -34,10 +34,9 @@ class CommitProbeTest implements ChangeListener {
     void open(@TempDir Path folder) {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         store.listen(this);
-        Node jraft = (Node) Proxy.newProxyInstance(
-                Node.class.getClassLoader(), new Class<?>[] {Node.class}, (proxy, method, arguments) -> leads);
+
         ReadBarrier barrier = new ReadBarrier(clock, questions::add, Runnable::run);
-        probe = new CommitProbe(jraft, store, log, barrier, Duration.ofSeconds(1), clock.timer("test"));
+        probe = new CommitProbe(node, store, log, barrier, Duration.ofSeconds(1), clock.timer("test"));
     }
 
     @AfterEach
@@ -86,7 +85,7 @@ class CommitProbeTest implements ChangeListener {
         assertEquals(0, asked());
 
         isAwaiting = true;
-        leads = true;
+        node.leads = true;
         probe.synced(7);
         assertEquals(0, asked());
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.Status;
+import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class ConfirmationsTest {
     void when_voterOfThisTermAsks_then_itIsTold() {
         assertEquals(TOLD, confirmations.answer(new Confirmation("b", TERM)));
         assertEquals(TOLD, confirmations.answer(new Confirmation("c", TERM)));
-        leader.voting = PlayedLeader.peers(1, 2);
+        leader.node.voting = PlayedLeader.peers(1, 2);
         leader.reconciler.run();
         assertEquals(TOLD, confirmations.answer(new Confirmation("b", TERM)));
     }
@@ -49,7 +49,7 @@ class ConfirmationsTest {
 
     @Test
     void when_thisNodeDoesNotLead_then_roundIsNeeded() {
-        leader.leadership.stopped(Status.OK());
+        leader.leadership.stopped(Leadership.End.LOSS, "another leads");
         assertNull(confirmations.answer(new Confirmation("b", TERM)));
         assertNull(confirmations.answer(new Confirmation("b", leader.leadership.leadingTerm())));
     }
@@ -66,7 +66,7 @@ class ConfirmationsTest {
     @Test
     void when_followerHasNoVote_then_roundIsNeeded() {
         assertNull(confirmations.answer(new Confirmation("d", TERM)));
-        leader.voting = PlayedLeader.peers(1, 3);
+        leader.node.voting = PlayedLeader.peers(1, 3);
         leader.reconciler.run();
         assertNull(confirmations.answer(new Confirmation("b", TERM)));
         assertEquals(TOLD, confirmations.answer(new Confirmation("c", TERM)));
@@ -88,7 +88,7 @@ class ConfirmationsTest {
 
     @Test
     void when_twoAreNoMajority_then_roundIsNeeded() {
-        leader.voting = PlayedLeader.peers(1, 2, 3, 4);
+        leader.node.voting = PlayedLeader.peers(1, 2, 3, 4);
         leader.members = PlayedLeader.members("a", "b", "c", "d");
         leader.reconciler.run();
         assertNull(confirmations.answer(new Confirmation("b", TERM)));

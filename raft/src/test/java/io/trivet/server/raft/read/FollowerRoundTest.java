@@ -10,7 +10,6 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.ReadIndex;
@@ -75,7 +74,7 @@ class FollowerRoundTest {
                         new CommitIndexAdvancer(),
                         appliedIndexes,
                         timeout)
-                .start(PeerIds.of(leader), results::add);
+                .start(leader, results::add);
     }
 
     private Result result() throws InterruptedException {

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
@@ -193,14 +193,14 @@ class LeaderRoundTest {
 
     @Test
     void when_nodeDoesNotLead_then_nobodyIsAsked() throws InterruptedException {
-        leader.leadership.stopped(Status.OK());
+        leader.leadership.stopped(Leadership.End.LOSS, "another leads");
         assertEquals(Result.RETRY, result(round()));
         assertEquals(0, askedOfB.availablePermits());
     }
 
     @Test
     void when_oneMoreVoterIsNotEnough_then_nobodyIsAsked() throws InterruptedException {
-        leader.voting = PlayedLeader.peers(1, 2, 3, 4);
+        leader.node.voting = PlayedLeader.peers(1, 2, 3, 4);
         leader.members = PlayedLeader.members("a", "b", "c", "d");
         leader.reconciler.run();
         assertEquals(Result.RETRY, result(round()));

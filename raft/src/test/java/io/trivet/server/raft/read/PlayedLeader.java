@@ -1,8 +1,5 @@
 package io.trivet.server.raft.read;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.entity.NodeId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
@@ -12,36 +9,29 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.MemberSource;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
+import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.PlayedLog;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What a leader knows of its term, its voters and its commit index. JRaft is played by a proxy. */
+/** What a leader knows of its term, its voters and its commit index.  */
 final class PlayedLeader implements MemberSource {
     final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
-    List<PeerId> voting = peers(1, 2, 3);
+
     Membership members = members("a", "b", "c");
     final PlayedLog log = new PlayedLog();
 
-    private final Node jraft = (Node) Proxy.newProxyInstance(
-            Node.class.getClassLoader(),
-            new Class<?>[] {Node.class},
-            (proxy, method, arguments) -> switch (method.getName()) {
-                case "listPeers" -> voting;
-                case "getNodeId" -> new NodeId("test", peers(1).get(0));
-                default -> List.of();
-            });
+    final PlayedNode node = new PlayedNode(peers(1).get(0));
 
     final VoterReconciler reconciler = new VoterReconciler(
             SystemScheduler.INSTANCE,
-            jraft,
+            node,
             this,
             leadership,
             new LeaderDrain(SystemScheduler.INSTANCE),
@@ -52,6 +42,8 @@ final class PlayedLeader implements MemberSource {
 
     /** Leads, and has looked who votes. */
     PlayedLeader(long term, long commitIndex) {
+        node.leads = true;
+        node.voting = peers(1, 2, 3);
         log.term = term;
         log.commitIndex = commitIndex;
         leadership.started(term);
@@ -68,9 +60,9 @@ final class PlayedLeader implements MemberSource {
         return MemberStatus.UNREACHABLE;
     }
 
-    static List<PeerId> peers(int... ports) {
+    static List<Address> peers(int... ports) {
         return Arrays.stream(ports)
-                .mapToObj(port -> new PeerId("127.0.0.1", port))
+                .mapToObj(port -> new Address("127.0.0.1", port))
                 .toList();
     }
 

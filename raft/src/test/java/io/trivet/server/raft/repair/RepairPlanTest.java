@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.repair.DonorReport.State;
 import io.trivet.server.raft.storage.RaftMeta;
 import java.util.List;
@@ -19,17 +19,17 @@ class RepairPlanTest {
     private static final Address B = Address.parse("b:1");
     private static final Address C = Address.parse("c:1");
     private static final RaftMeta.Vote VOTE = new RaftMeta.Vote(5, "b:1", null);
-    private static final LogId APPLIED = new LogId(8, 4);
-    private static final Promises WHOLE = new Promises(VOTE, new LogId(10, 5), APPLIED, 8);
+    private static final EntryId APPLIED = new EntryId(8, 4);
+    private static final Promises WHOLE = new Promises(VOTE, new EntryId(10, 5), APPLIED, 8);
 
-    private static final RepairPlan OWN = new RepairPlan(new LogId(10, 5), null, APPLIED, 5, true);
+    private static final RepairPlan OWN = new RepairPlan(new EntryId(10, 5), null, APPLIED, 5, true);
 
-    private static DonorReport report(long term, LogId last) {
+    private static DonorReport report(long term, EntryId last) {
         return report(State.SOUND, term, last, Mark.NONE);
     }
 
-    private static DonorReport report(State state, long term, LogId last, Mark mark) {
-        return new DonorReport("other", state, term, last, new LogId(7, 4), 7, List.of(A, B, C), mark);
+    private static DonorReport report(State state, long term, EntryId last, Mark mark) {
+        return new DonorReport("other", state, term, last, new EntryId(7, 4), 7, List.of(A, B, C), mark);
     }
 
     private static void assertWaits(String text, Promises own, Map<Address, DonorReport> reports) {
@@ -43,29 +43,29 @@ class RepairPlanTest {
         List<RepairPlan> own = List.of(OWN);
 
         assertEquals(own, RepairPlan.make(WHOLE, Map.of(), A));
-        assertEquals(own, RepairPlan.make(WHOLE, Map.of(C, report(6, new LogId(9, 5))), A));
-        assertEquals(own, RepairPlan.make(WHOLE, Map.of(C, report(6, new LogId(20, 4))), A));
+        assertEquals(own, RepairPlan.make(WHOLE, Map.of(C, report(6, new EntryId(9, 5))), A));
+        assertEquals(own, RepairPlan.make(WHOLE, Map.of(C, report(6, new EntryId(20, 4))), A));
     }
 
     @Test
     void when_anotherLogIsMoreUpToDate_then_oneMemberIsEnough() throws Exception {
         assertEquals(
-                List.of(OWN, new RepairPlan(new LogId(9, 6), C, APPLIED, 5, true)),
-                RepairPlan.make(WHOLE, Map.of(C, report(6, new LogId(9, 6))), A));
+                List.of(OWN, new RepairPlan(new EntryId(9, 6), C, APPLIED, 5, true)),
+                RepairPlan.make(WHOLE, Map.of(C, report(6, new EntryId(9, 6))), A));
     }
 
     @Test
     void when_theVoteOrTheEndOfTheLogIsLost_then_allVotersAreNeeded() throws Exception {
-        DonorReport ahead = report(6, new LogId(12, 6));
-        DonorReport candidate = report(9, new LogId(9, 5));
-        DonorReport inRepair = report(State.IN_REPAIR, 0, new LogId(0, 0), Mark.NONE);
+        DonorReport ahead = report(6, new EntryId(12, 6));
+        DonorReport candidate = report(9, new EntryId(9, 5));
+        DonorReport inRepair = report(State.IN_REPAIR, 0, EntryId.NONE, Mark.NONE);
         for (Promises own :
-                List.of(new Promises(null, new LogId(10, 5), APPLIED, 8), new Promises(VOTE, null, APPLIED, 8))) {
+                List.of(new Promises(null, new EntryId(10, 5), APPLIED, 8), new Promises(VOTE, null, APPLIED, 8))) {
             assertWaits("for the other voters", own, Map.of());
             assertWaits("[c:1]", own, Map.of(B, ahead));
             assertWaits("[c:1]", own, Map.of(B, ahead, C, inRepair));
             assertEquals(
-                    List.of(new RepairPlan(new LogId(12, 6), B, APPLIED, 9, false)),
+                    List.of(new RepairPlan(new EntryId(12, 6), B, APPLIED, 9, false)),
                     RepairPlan.make(own, Map.of(B, ahead, C, candidate), A));
         }
     }
@@ -73,16 +73,16 @@ class RepairPlanTest {
     @Test
     void when_aMemberKnowsThatTheNodeHadComeFurther_then_allVotersAreNeeded() throws Exception {
         for (Mark mark : List.of(new Mark(6, 0, 0), new Mark(5, 11, 0), new Mark(0, 0, 11))) {
-            assertWaits("[c:1]", WHOLE, Map.of(B, report(State.SOUND, 6, new LogId(12, 6), mark)));
+            assertWaits("[c:1]", WHOLE, Map.of(B, report(State.SOUND, 6, new EntryId(12, 6), mark)));
         }
         // A leader of a later term may have cut what the node had acknowledged.
-        DonorReport earlier = report(State.SOUND, 6, new LogId(12, 6), new Mark(4, 30, 10));
+        DonorReport earlier = report(State.SOUND, 6, new EntryId(12, 6), new Mark(4, 30, 10));
         assertTrue(RepairPlan.make(WHOLE, Map.of(B, earlier), A).get(0).keepsVote());
     }
 
     @Test
     void when_noMemberHasWhatTheNodeHadApplied_then_itWaits() {
-        DonorReport behind = report(6, new LogId(7, 6));
+        DonorReport behind = report(6, new EntryId(7, 6));
 
         assertWaits("index 8", new Promises(VOTE, null, APPLIED, 8), Map.of(B, behind, C, behind));
     }
@@ -90,7 +90,7 @@ class RepairPlanTest {
     @Test
     void when_theOnlyVoterHasForgotten_then_anObserverDoesNotHelp() {
         DonorReport observer =
-                new DonorReport("b", State.SOUND, 5, new LogId(10, 5), APPLIED, 8, List.of(A), Mark.NONE);
+                new DonorReport("b", State.SOUND, 5, new EntryId(10, 5), APPLIED, 8, List.of(A), Mark.NONE);
 
         assertWaits("only voter", new Promises(VOTE, null, APPLIED, 8), Map.of(B, observer));
     }
@@ -98,16 +98,16 @@ class RepairPlanTest {
     @Test
     void when_theLeaderHasLostEntriesThatItHadSent_then_theirMarkDoesNotStopTheNodeAgain() throws Exception {
         Mark mark = new Mark(5, 12, 0);
-        DonorReport other = report(State.SOUND, 5, new LogId(11, 5), mark);
+        DonorReport other = report(State.SOUND, 5, new EntryId(11, 5), mark);
 
         RepairPlan plan = RepairPlan.make(WHOLE, Map.of(B, other, C, other), A).get(0);
 
-        assertFalse(mark.exceeds(new Position(plan.term(), plan.last().getIndex())));
+        assertFalse(mark.exceeds(new Position(plan.term(), plan.last().index())));
     }
 
     @Test
     void when_aReportIsSent_then_itArrivesTheSame() {
-        DonorReport report = report(State.SUSPECT, 6, new LogId(12, 6), new Mark(1, 2, 3));
+        DonorReport report = report(State.SUSPECT, 6, new EntryId(12, 6), new Mark(1, 2, 3));
 
         assertEquals(report, DonorReport.decode(report.encode()));
     }

@@ -2,8 +2,8 @@ package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.raft.node.EntryId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -20,16 +20,16 @@ class AppliedFileTest {
     void when_theFileIsMissingOrDamaged_then_itNamesNoEntry() throws Exception {
         Path path = Files.createDirectory(raft.resolve("meta")).resolve("applied");
         try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
-            assertEquals(new LogId(0, 0), AppliedFile.readAtStart(raft));
+            assertEquals(EntryId.NONE, AppliedFile.readAtStart(raft));
 
             file.write(4, 2);
             file.write(9, 3);
-            assertEquals(new LogId(9, 3), AppliedFile.readAtStart(raft));
+            assertEquals(new EntryId(9, 3), AppliedFile.readAtStart(raft));
 
             byte[] bytes = Files.readAllBytes(path);
             bytes[7] ^= 2;
             Files.write(path, bytes);
-            assertEquals(new LogId(0, 0), AppliedFile.readAtStart(raft));
+            assertEquals(EntryId.NONE, AppliedFile.readAtStart(raft));
         }
     }
 
@@ -39,13 +39,13 @@ class AppliedFileTest {
     void when_theFileHasABadSector_then_itNamesNoEntry_andIsWrittenAnew() throws Exception {
         Files.createSymbolicLink(
                 Files.createDirectory(raft.resolve("meta")).resolve("applied"), Path.of("/proc/self/mem"));
-        assertEquals(new LogId(0, 0), AppliedFile.read(raft));
+        assertEquals(EntryId.NONE, AppliedFile.read(raft));
         try (AppliedFile file = new AppliedFile(new ManualScheduler(), raft)) {
-            assertEquals(new LogId(0, 0), AppliedFile.readAtStart(raft));
+            assertEquals(EntryId.NONE, AppliedFile.readAtStart(raft));
 
             file.write(4, 2);
 
-            assertEquals(new LogId(4, 2), AppliedFile.readAtStart(raft));
+            assertEquals(new EntryId(4, 2), AppliedFile.readAtStart(raft));
         }
     }
 

@@ -2,9 +2,7 @@ package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.LogId;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.ReadIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,10 +18,8 @@ class CommitIndexAdvancerTest {
         commit.started(raised::add);
     }
 
-    private static LogEntry entry(long index, long term) {
-        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
-        entry.setId(new LogId(index, term));
-        return entry;
+    private static EntryId entry(long index, long term) {
+        return new EntryId(index, term);
     }
 
     @Test

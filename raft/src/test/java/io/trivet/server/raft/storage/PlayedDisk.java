@@ -4,11 +4,11 @@ import io.trivet.server.folder.Inodes;
 import java.io.IOException;
 
 /** A disk that a test fills. */
-final class PlayedDisk implements LogDisk {
-    long totalBytes;
-    long freeBytes;
-    Inodes inodes = Inodes.UNLIMITED;
-    boolean countsInodes = true;
+public final class PlayedDisk implements LogDisk {
+    public long totalBytes;
+    public long freeBytes;
+    public Inodes inodes = Inodes.UNLIMITED;
+    public boolean countsInodes = true;
 
     @Override
     public long totalBytes() {

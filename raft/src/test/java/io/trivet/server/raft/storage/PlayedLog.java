@@ -9,7 +9,7 @@ public final class PlayedLog implements LogState {
     public long term;
     public long commitIndex;
     public Runnable whenIndexIsRead = () -> {};
-    final Map<Long, Long> bytesAfter = new HashMap<>();
+    public final Map<Long, Long> bytesAfter = new HashMap<>();
 
     @Override
     public long term() {

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +37,8 @@ class RaftMetaTest {
         folder = Files.createDirectory(raft.resolve("meta"));
     }
 
-    private RaftMeta open(AtomicLong term) {
-        RaftMeta meta = new RaftMeta(folder.getParent(), term, new Stopwatch(new ManualScheduler()), () -> isNew);
+    private RaftMeta open() {
+        RaftMeta meta = new RaftMeta(folder.getParent(), new Stopwatch(new ManualScheduler()), () -> isNew);
         RaftMetaStorageOptions options = new RaftMetaStorageOptions();
         options.setNode(new NodeImpl());
         assertTrue(meta.init(options));
@@ -48,26 +47,25 @@ class RaftMetaTest {
 
     @Test
     void when_termIsStored_then_itIsInMemoryToo_andAfterTheNextStart() {
-        AtomicLong term = new AtomicLong();
-        RaftMeta meta = open(term);
-        assertEquals(0, term.get());
+
+        RaftMeta meta = open();
+        assertEquals(0, meta.getTerm());
         meta.setTermAndVotedFor(7, CANDIDATE);
-        assertEquals(7, term.get());
+        assertEquals(7, meta.getTerm());
         meta.setTerm(8);
-        assertEquals(8, term.get());
+        assertEquals(8, meta.getTerm());
         meta.shutdown();
 
         isNew = false;
-        AtomicLong later = new AtomicLong();
-        open(later);
-        assertEquals(8, later.get());
+
+        assertEquals(8, open().getTerm());
     }
 
     /** A vote that is given although it cannot be stored must not be one that nobody knows of. */
     @Test
     void when_termCannotBeStored_then_itIsInMemoryAllTheSame() throws Exception {
-        AtomicLong term = new AtomicLong();
-        RaftMeta meta = open(term);
+
+        RaftMeta meta = open();
         Files.delete(folder);
         Files.createFile(folder);
         try {
@@ -75,19 +73,19 @@ class RaftMetaTest {
         } catch (RuntimeException e) {
             // JRaft tells its node, which is none here
         }
-        assertEquals(7, term.get());
+        assertEquals(7, meta.getTerm());
     }
 
     @Test
     void when_aNodeHasEntriesButNoVote_then_itHasLostItsVote() {
         isNew = false;
-        IllegalStateException refusal = assertThrows(IllegalStateException.class, () -> open(new AtomicLong()));
+        IllegalStateException refusal = assertThrows(IllegalStateException.class, () -> open());
         assertEquals("raft/meta/raft_meta is gone; the node has forgotten its vote", refusal.getMessage());
     }
 
     @Test
     void when_aBitOfTheFileIsFlipped_then_thatIsNoticedAndTheVoteIsKept() throws Exception {
-        open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
+        open().setTermAndVotedFor(7, CANDIDATE);
         Path file = folder.resolve("raft_meta");
         byte[] right = Files.readAllBytes(file);
 
@@ -104,7 +102,7 @@ class RaftMetaTest {
 
     @Test
     void when_bothCopiesAreDamaged_then_theVoteIsLost() throws Exception {
-        open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
+        open().setTermAndVotedFor(7, CANDIDATE);
         Path file = folder.resolve("raft_meta");
         byte[] wrong = Files.readAllBytes(file);
         wrong[27] ^= 1;
@@ -112,14 +110,14 @@ class RaftMetaTest {
 
         for (byte[] content : List.of(wrong, new byte[wrong.length], new byte[0])) {
             Files.write(file, content);
-            assertThrows(DamagedException.class, () -> open(new AtomicLong()));
+            assertThrows(DamagedException.class, () -> open());
         }
     }
 
     /** Releases up to 0.5.0 use JRaft's class. */
     @Test
     void when_aNodeIsDowngradedAndUpgraded_then_eachReadsTheVoteOfTheOther() throws Exception {
-        open(new AtomicLong()).setTermAndVotedFor(7, CANDIDATE);
+        open().setTermAndVotedFor(7, CANDIDATE);
         LocalRaftMetaStorage old = new LocalRaftMetaStorage(folder.toString(), new RaftOptions());
         RaftMetaStorageOptions options = new RaftMetaStorageOptions();
         options.setNode(new NodeImpl());
@@ -131,7 +129,7 @@ class RaftMetaTest {
         old.setTerm(8);
         long withoutChecksum = Files.size(folder.resolve("raft_meta"));
         assertFalse(CopyMarker.exists(raft.resolve("snapshot")));
-        RaftMeta upgraded = open(new AtomicLong());
+        RaftMeta upgraded = open();
         assertTrue(CopyMarker.exists(raft.resolve("snapshot")), "it may have loaded a snapshot meanwhile");
 
         assertEquals(8, upgraded.getTerm());

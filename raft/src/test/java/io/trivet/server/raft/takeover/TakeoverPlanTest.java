@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
+import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -42,8 +42,8 @@ class TakeoverPlanTest {
         private List<String> known = members;
         private List<String> voters = List.of("a1", "a2", "a3");
         private List<String> oldVoters = List.of();
-        private final LogId committed;
-        private final List<LogId> tail;
+        private final EntryId committed;
+        private final List<EntryId> tail;
         private Duration age = Duration.ofSeconds(30);
         private boolean hasLeader;
         private boolean needsTokens;
@@ -51,7 +51,7 @@ class TakeoverPlanTest {
         private TokenState token = TokenState.VALID;
         private String obstacle = "";
 
-        Report(String id, LogId committed, LogId... tail) {
+        Report(String id, EntryId committed, EntryId... tail) {
             this.id = id;
             this.instance = "folder of " + id;
             this.committed = committed;
@@ -75,12 +75,12 @@ class TakeoverPlanTest {
                             5,
                             committed,
                             tail,
-                            10 * committed.getIndex(),
+                            10 * committed.index(),
                             age,
                             hasLeader,
                             needsTokens,
                             shortage,
-                            committed.getIndex() * 100,
+                            committed.index() * 100,
                             token,
                             obstacle)
                     .encode());
@@ -88,7 +88,7 @@ class TakeoverPlanTest {
     }
 
     private Report upTo(String id, long index) {
-        return new Report(id, new LogId(index, 2));
+        return new Report(id, new EntryId(index, 2));
     }
 
     private void siteB() {
@@ -121,7 +121,7 @@ class TakeoverPlanTest {
     @Test
     void when_theVotersAreLost_then_theObserversGoOnWithTheNewestLog() {
         upTo("b1", 100);
-        new Report("b2", new LogId(99, 2), new LogId(103, 2));
+        new Report("b2", new EntryId(99, 2), new EntryId(103, 2));
         upTo("b3", 101).age = Duration.ofSeconds(12);
 
         Formation formation = plan(SITE_A);
@@ -172,17 +172,17 @@ class TakeoverPlanTest {
 
     @Test
     void when_theLatestTermLacksWhatAnotherMemberHasApplied_then_itIsNotTheSource() {
-        new Report("b1", new LogId(10, 1), new LogId(11, 3));
-        new Report("b2", new LogId(11, 2));
-        new Report("b3", new LogId(10, 1));
+        new Report("b1", new EntryId(10, 1), new EntryId(11, 3));
+        new Report("b2", new EntryId(11, 2));
+        new Report("b3", new EntryId(10, 1));
         assertEquals("b2", plan(SITE_A).takeover().source());
     }
 
     @Test
     void when_theNewestLogWasNotAppliedSinceACrash_then_itIsTheSourceAllTheSame() {
-        new Report("b1", new LogId(50, 1));
-        new Report("b2", new LogId(0, 0), new LogId(60, 1), new LogId(70, 2));
-        new Report("b3", new LogId(65, 2));
+        new Report("b1", new EntryId(50, 1));
+        new Report("b2", EntryId.NONE, new EntryId(60, 1), new EntryId(70, 2));
+        new Report("b3", new EntryId(65, 2));
         assertEquals("b2", plan(SITE_A).takeover().source());
     }
 
@@ -190,7 +190,7 @@ class TakeoverPlanTest {
     void when_membersAreFarBehindOrEmpty_then_theyVoteOnlyLater() {
         upTo("b1", 20_000);
         upTo("b2", 9_999);
-        new Report("b3", new LogId(0, 0));
+        new Report("b3", EntryId.NONE);
         Formation formation = plan(SITE_A);
         assertEquals(List.of("b1"), formation.takeover().voters());
         assertTrue(formation.members().stream().noneMatch(Member::observer));
@@ -307,14 +307,14 @@ class TakeoverPlanTest {
 
     @Test
     void when_theAskedNodeDoesNotKnowThatTokensAreOn_then_itIsRefused() {
-        new Report("b1", new LogId(0, 0));
+        new Report("b1", EntryId.NONE);
         upTo("b2", 100).needsTokens = true;
         assertRefused("no_data: b1 has not received the tokens; ask b2", null);
     }
 
     @Test
     void when_noMemberHasData_then_itIsRefused() {
-        new Report("b1", new LogId(0, 0));
+        new Report("b1", EntryId.NONE);
         assertRefused("no_data", null);
     }
 

@@ -3,7 +3,6 @@ package io.trivet.server.raft.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.statemachine.command.Command;
@@ -102,7 +101,7 @@ class ClusterClockTest {
         pass(1_000);
         apply(6_900);
         assertEquals(7_000, clock.millis());
-        leadership.stopped(Status.OK());
+        leadership.stopped(Leadership.End.LOSS, "another leads");
         pass(10);
         clock.entriesApplied();
         assertEquals(7_010, clock.millis(), "what it wrote itself is no news");

@@ -1,7 +1,5 @@
 package io.trivet.server.raft.write;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig;
@@ -32,9 +30,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** A write queue on a clock that the test moves. The test ends each batch that is sent, and says which node leads. */
 public final class TestQueue implements WriteSender, AutoCloseable {
-    public static final PeerId SELF = new PeerId("n1", 1);
-    public static final PeerId OTHER = new PeerId("n2", 2);
-    static final PeerId THIRD = new PeerId("n3", 3);
+    public static final Address SELF = new Address("n1", 1);
+    public static final Address OTHER = new Address("n2", 2);
+    static final Address THIRD = new Address("n3", 3);
     static final int MAX_WRITES = 600;
 
     public final ManualScheduler clock = new ManualScheduler();
@@ -44,13 +42,13 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     final Metrics metrics = new Metrics();
     final Store store;
 
-    PeerId leader;
+    Address leader;
     MemberStatus otherStatus = status(Level.OLDEST, Level.OLDEST);
     CompletableFuture<Void> membersAnswer = CompletableFuture.completedFuture(null);
     Error thrownBySender;
 
     /** An entry, or a message to another leader. */
-    public record Sent(PeerId to, List<Write> writes, Deadline deadline, CompletableFuture<List<Outcome>> outcomes) {
+    public record Sent(Address to, List<Write> writes, Deadline deadline, CompletableFuture<List<Outcome>> outcomes) {
         /** Each write gets an outcome whose revision is its number. */
         public void end() {
             outcomes.complete(numbers().stream().map(TestQueue::written).toList());
@@ -84,10 +82,10 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     }
 
     /** Has a node lead, or none, and tells the queue as the apply thread does. */
-    public void elect(PeerId next) {
+    public void elect(Address next) {
         leader = next;
         if (leadership.isEstablished()) {
-            leadership.stopped(Status.OK());
+            leadership.stopped(Leadership.End.LOSS, "another leads");
         }
         if (SELF.equals(next)) {
             leadership.started(leadership.term() + 1);
@@ -120,12 +118,12 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     }
 
     @Override
-    public PeerId self() {
+    public Address self() {
         return SELF;
     }
 
     @Override
-    public PeerId leader() {
+    public Address leader() {
         return leader;
     }
 
@@ -135,7 +133,7 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<List<Outcome>> forward(PeerId to, List<Write> writes, Deadline deadline) {
+    public CompletableFuture<List<Outcome>> forward(Address to, List<Write> writes, Deadline deadline) {
         if (thrownBySender != null) {
             throw thrownBySender;
         }

@@ -1,7 +1,5 @@
 package io.trivet.simulation.raft;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.error.RaftError;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
@@ -171,7 +169,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     @Override
     public void leadsNoMore() {
-        leadership.stopped(new Status(RaftError.EHIGHERTERMREQUEST, "another leads"));
+        leadership.stopped(Leadership.End.LOSS, "another leads");
         sender.leadsNoMore();
     }
 

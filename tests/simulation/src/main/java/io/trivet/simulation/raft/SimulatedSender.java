@@ -1,7 +1,7 @@
 package io.trivet.simulation.raft;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.WriteSender;
@@ -57,17 +57,17 @@ final class SimulatedSender implements WriteSender {
     }
 
     /** The port of a member's address is its id. */
-    static PeerId peer(RaftMember member) {
-        return new PeerId("member", member.id());
+    static Address peer(RaftMember member) {
+        return new Address("member", member.id());
     }
 
     @Override
-    public PeerId self() {
+    public Address self() {
         return peer(member);
     }
 
     @Override
-    public @Nullable PeerId leader() {
+    public @Nullable Address leader() {
         RaftMember leader = member.leader();
         return leader == null ? null : peer(leader);
     }
@@ -98,8 +98,8 @@ final class SimulatedSender implements WriteSender {
 
     /** The message or its answer may get lost, and then the outcome is not known. */
     @Override
-    public CompletableFuture<List<Outcome>> forward(PeerId leader, List<Write> writes, Deadline deadline) {
-        int to = leader.getPort();
+    public CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline) {
+        int to = leader.port();
         if (logs.get(to).scheduler().hasEnded()) {
             return CompletableFuture.failedFuture(FailureException.noLeader("the leader refuses connections"));
         }

@@ -1,0 +1,106 @@
+package com.alipay.sofa.jraft.core;
+
+import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.util.CRC64;
+import com.alipay.sofa.jraft.util.CrcUtil;
+import com.alipay.sofa.jraft.util.RepeatedTimer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * All that Trivet uses of JRaft's internals. This class is in JRaft's package to see what is visible only there, and has all reflection
+ * into JRaft. It fails to load if an upgrade has moved a field or changed its type, and {@code InternalsTest} with it.
+ */
+public final class Internals {
+    private static final VarHandle APPLIER = field(NodeImpl.class, "fsmCaller", FSMCaller.class);
+    private static final VarHandle LOG = field(NodeImpl.class, "logManager", LogManager.class);
+    private static final VarHandle ELECTION_TIMER = field(NodeImpl.class, "electionTimer", RepeatedTimer.class);
+    private static final VarHandle COMMIT_INDEX = field(BallotBox.class, "lastCommittedIndex", long.class);
+    private static final VarHandle ENTRIES = field(IteratorWrapper.class, "impl", IteratorImpl.class);
+    private static final VarHandle ENTRIES_LOG = field(IteratorImpl.class, "logManager", LogManager.class);
+    private static final VarHandle ENTRIES_END = field(IteratorImpl.class, "committedIndex", long.class);
+    private static final VarHandle ENTRIES_INDEX = field(IteratorImpl.class, "currentIndex", long.class);
+    private static final VarHandle CHECKSUMS = field(CrcUtil.class, "CRC_64_THREAD_LOCAL", ThreadLocal.class);
+
+    private Internals() {}
+
+    static VarHandle field(Class<?> owner, String name, Class<?> type) {
+        try {
+            VarHandle field = MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+                    .unreflectVarHandle(owner.getDeclaredField(name));
+            if (!field.varType().equals(type)) {
+                throw new NoSuchFieldException(name);
+            }
+            return field;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "this version of JRaft has no " + type.getSimpleName() + " " + owner.getSimpleName() + "." + name,
+                    e);
+        }
+    }
+
+    /** JRaft's public methods for the applied index take its lock. */
+    public static FSMCaller applier(NodeImpl node) {
+        return (FSMCaller) APPLIER.get(node);
+    }
+
+    public static LogManager log(NodeImpl node) {
+        return (LogManager) LOG.get(node);
+    }
+
+    /** Has the commit index. JRaft's public method returns the apply thread's, which lags. */
+    public static BallotBox ballots(NodeImpl node) {
+        return node.getBallotBox();
+    }
+
+    /** JRaft's public methods return only the new voters during a change, and only on a leader. */
+    public static ConfigurationEntry configuration(NodeImpl node) {
+        return node.getConf();
+    }
+
+    public static Lock readLock(NodeImpl node) {
+        return node.readLock;
+    }
+
+    /**
+     * Does what JRaft 1.4.1 leaves out when a learner starts. Must be called before the node exchanges any message.
+     *
+     * <ul>
+     *   <li>Its election timer stands still, also when the learner gets a vote later. Such a node would never ask for an election. A
+     *       learner's timer does no harm: it only makes the node forget a leader that has fallen silent.
+     *   <li>Beside a single voter it takes its whole log for committed, as if it was that voter. Then it would apply nothing until the
+     *       next entry comes.
+     * </ul>
+     */
+    public static void completeStartOfLearner(NodeImpl node) {
+        if (node.getConf().containsLearner(node.getServerId())) {
+            ((RepeatedTimer) ELECTION_TIMER.get(node)).start();
+            COMMIT_INDEX.set(node.getBallotBox(), node.getLastAppliedLogIndex());
+        }
+    }
+
+    /**
+     * Continues after the last entry that the store has applied, without reading those before. After a start, JRaft commits all entries
+     * since the last snapshot again, which may be a million. Called on the apply thread.
+     *
+     * @return the configuration as of the last entry that is left out
+     */
+    public static ConfigurationEntry skipApplied(Iterator committed, long applied) {
+        IteratorImpl entries = (IteratorImpl) ENTRIES.get(committed);
+        long last = Math.min(applied, (long) ENTRIES_END.get(entries));
+        ConfigurationEntry configuration = ((LogManager) ENTRIES_LOG.get(entries)).getConfiguration(last);
+        ENTRIES_INDEX.set(entries, last);
+        entries.next();
+        return configuration;
+    }
+
+    /** Where JRaft keeps each thread's checksum. */
+    @SuppressWarnings("unchecked") // the field's declared type
+    public static ThreadLocal<CRC64> checksums() {
+        return (ThreadLocal<CRC64>) CHECKSUMS.get();
+    }
+}

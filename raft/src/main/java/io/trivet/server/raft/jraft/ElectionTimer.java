@@ -1,0 +1,117 @@
+package io.trivet.server.raft.jraft;
+
+import com.alipay.sofa.jraft.util.timer.Timeout;
+import com.alipay.sofa.jraft.util.timer.Timer;
+import com.alipay.sofa.jraft.util.timer.TimerTask;
+import io.trivet.server.concurrent.Threads;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A timer that does not take this node's own stall for the silence of others. If the process got no processor for a while, the timer
+ * is due at once when it goes on, perhaps before other threads have read what has arrived meanwhile. So a task that is late waits for
+ * as long again, up to half a second. (etcd counts ticks instead of time, and a process that does not run counts none.)
+ *
+ * <p>JRaft makes these timers for all nodes of a process alike, so each has its own thread, and not one of a node's scheduler.
+ */
+final class ElectionTimer implements Timer {
+    private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.election.ElectionTimer");
+    private static final long LATE = Duration.ofMillis(50).toNanos();
+    private static final long LONGEST_PAUSE = Duration.ofMillis(500).toNanos();
+
+    private final ScheduledThreadPoolExecutor thread;
+
+    /**
+     * @param name of its thread
+     * @param started the thread waits for it before its first task
+     */
+    ElectionTimer(String name, CompletableFuture<?> started) {
+        thread = new ScheduledThreadPoolExecutor(1, Threads.named(name)) {
+            @Override
+            protected void beforeExecute(Thread current, Runnable task) {
+                started.join();
+                pauseIfLate(-((Delayed) task).getDelay(TimeUnit.NANOSECONDS));
+            }
+        };
+        thread.setRemoveOnCancelPolicy(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    private static void pauseIfLate(long nanos) {
+        if (nanos > LATE) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(Math.min(nanos, LONGEST_PAUSE));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
+        Scheduled timeout = new Scheduled(task);
+        timeout.future = thread.schedule(timeout, delay, unit);
+        return timeout;
+    }
+
+    /** Does not interrupt the task that runs, as that would close files that JRaft still uses. */
+    @Override
+    public Set<Timeout> stop() {
+        thread.shutdown();
+        return Set.of();
+    }
+
+    private final class Scheduled implements Timeout, Runnable {
+        private final TimerTask task;
+        private volatile @Nullable ScheduledFuture<?> future;
+
+        Scheduled(TimerTask task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            try {
+                task.run(this);
+            } catch (Exception e) {
+                LOG.error("an election's timer failed", e);
+            }
+        }
+
+        @Override
+        public boolean cancel() {
+            ScheduledFuture<?> scheduled = future;
+            return scheduled != null && scheduled.cancel(false);
+        }
+
+        @Override
+        public boolean isCancelled() {
+            ScheduledFuture<?> scheduled = future;
+            return scheduled != null && scheduled.isCancelled();
+        }
+
+        @Override
+        public boolean isExpired() {
+            ScheduledFuture<?> scheduled = future;
+            return scheduled != null && scheduled.isDone() && !scheduled.isCancelled();
+        }
+
+        @Override
+        public Timer timer() {
+            return ElectionTimer.this;
+        }
+
+        @Override
+        public TimerTask task() {
+            return task;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.trivet.server.raft.jraft;
+
+import com.alipay.sofa.jraft.util.SPI;
+import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
+import com.alipay.sofa.jraft.util.timer.Timer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Gives JRaft the timers after which a follower asks for an election, as it hears no leader, a candidate for another one, as it gets no
+ * majority, and a leader steps down, as it hears none. JRaft finds this class through {@code META-INF/services}.
+ */
+@SPI(priority = 1) // JRaft's own has 0
+public final class ElectionTimers extends DefaultRaftTimerFactory {
+    /** Completes when the node has started that this thread starts. */
+    private static final ThreadLocal<CompletableFuture<?>> START =
+            ThreadLocal.withInitial(() -> CompletableFuture.completedFuture(null));
+
+    /**
+     * Starts a node, and holds its timers until it has started. A node that is its whole cluster elects itself in its start. If a timer
+     * began another election meanwhile, because the first takes long on a busy machine, JRaft would fail to start.
+     */
+    static <T> T heldDuring(Supplier<T> start) {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        START.set(started);
+        try {
+            return start.get();
+        } finally {
+            START.remove();
+            started.complete(null);
+        }
+    }
+
+    @Override
+    public Timer getElectionTimer(boolean shared, String name) {
+        return new ElectionTimer(name, START.get());
+    }
+
+    @Override
+    public Timer getVoteTimer(boolean shared, String name) {
+        return new ElectionTimer(name, START.get());
+    }
+
+    @Override
+    public Timer getStepDownTimer(boolean shared, String name) {
+        return new ElectionTimer(name, START.get());
+    }
+}

@@ -1,0 +1,96 @@
+package io.trivet.server.raft.jraft;
+
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.node.RaftNode;
+import io.trivet.server.raft.peer.MemberNetwork;
+import io.trivet.server.raft.snapshot.RaftSnapshots;
+import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.server.transport.PeerConnections;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Gives JRaft Trivet's own log, vote, snapshots and connections. */
+public final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwork.ConnectionSource {
+    /** Learns what the followers have synced, while this node leads. */
+    @FunctionalInterface
+    public interface Acknowledgements {
+        /** As {@link MemberNetwork.ConnectionSource#acknowledged}. */
+        void acknowledged(Address member, long term, long index);
+    }
+
+    private final RaftStorage storage;
+    private final RaftSnapshots snapshots;
+    private final MemberNetwork network;
+    private final Acknowledgements acknowledgements;
+
+    public JRaftParts(
+            RaftStorage storage, RaftSnapshots snapshots, MemberNetwork network, Acknowledgements acknowledgements) {
+        this.storage = storage;
+        this.snapshots = snapshots;
+        this.network = network;
+        this.acknowledgements = acknowledgements;
+    }
+
+    Path folder() {
+        return storage.folder();
+    }
+
+    RpcServer server() {
+        return network.rpcServer();
+    }
+
+    /** Called before a leader can send the node a snapshot. */
+    void started(RaftNode node) {
+        snapshots.own().started();
+        storage.started(node);
+    }
+
+    /** Gives up the snapshot that is being made, for which JRaft would wait. */
+    void stopping() {
+        storage.close();
+        snapshots.own().stop();
+    }
+
+    @Override
+    public LogStorage createLogStorage(String uri, RaftOptions options) {
+        return storage.log();
+    }
+
+    @Override
+    public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
+        return storage.meta();
+    }
+
+    @Override
+    public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+        return snapshots.open(options);
+    }
+
+    @Override
+    public PeerConnections connections() {
+        return network.replication();
+    }
+
+    @Override
+    public @Nullable RaftEntry entry(long index) {
+        return storage.log().soundEntry(index);
+    }
+
+    @Override
+    public void acknowledged(Address member, long term, long index) {
+        acknowledgements.acknowledged(member, term, index);
+    }
+
+    @Override
+    public boolean mayAskForVote(Address member) {
+        return network.mayAskForVote(member);
+    }
+}

@@ -1,0 +1,141 @@
+package io.trivet.server.raft.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.Internals;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.Voter;
+import io.trivet.server.raft.node.Voters;
+import io.trivet.server.raft.peer.LeaderConnection;
+import io.trivet.server.raft.peer.PeerIds;
+import io.trivet.server.raft.storage.EntryCodec;
+import io.trivet.server.raft.storage.RaftStorage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** JRaft's node as a {@link Voter}. */
+final class JRaftVoter implements Voter {
+    private final NodeImpl node;
+    private final JRaftNode adapter;
+    private final RaftStorage storage;
+    private final LeaderConnection connection;
+
+    JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderConnection connection) {
+        this.node = node;
+        this.adapter = adapter;
+        this.storage = storage;
+        this.connection = connection;
+    }
+
+    @Override
+    public Address self() {
+        return adapter.self();
+    }
+
+    @Override
+    public @Nullable Address leader() {
+        return PeerIds.orNull(node.getLeaderId());
+    }
+
+    @Override
+    public boolean hearsLeader() {
+        return !connection.isLost();
+    }
+
+    @Override
+    public boolean receivesSnapshot() {
+        return connection.receivesSnapshot();
+    }
+
+    @Override
+    public long term() {
+        return storage.term();
+    }
+
+    /** JRaft has entries in memory first, and its own elections wait until they are synced. */
+    @Override
+    @SuppressWarnings("deprecation") // JRaft deprecates getTerm for callers that can ask its log manager
+    public @Nullable EntryId lastEntry() {
+        LogStorage log = storage.log();
+        long last = log.getLastLogIndex();
+        EntryId entry = last > 0
+                ? new EntryId(last, log.getTerm(last))
+                : EntryCodec.id(Internals.configuration(node).getId());
+        return entry.index() == node.getLastLogIndex() ? entry : null;
+    }
+
+    @Override
+    public Voters voters() {
+        return adapter.voters();
+    }
+
+    @Override
+    public boolean connect(Address other) {
+        return node.getRpcService().checkConnection(PeerIds.of(other).getEndpoint(), true);
+    }
+
+    @Override
+    public void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> answer) {
+        RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                .setPreVote(true)
+                .setGroupId(node.getGroupId())
+                .setServerId(node.getServerId().toString())
+                .setPeerId(PeerIds.of(other).toString())
+                .setTerm(term + 1)
+                .setLastLogIndex(last.index())
+                .setLastLogTerm(last.term())
+                .build();
+        node.getRpcService().preVote(PeerIds.of(other).getEndpoint(), request, new RpcResponseClosureAdapter<>() {
+            @Override
+            public void run(Status status) {
+                if (status.isOk()) {
+                    answer.accept(new PreVote.Response(
+                            getResponse().getTerm(), getResponse().getGranted()));
+                }
+            }
+        });
+    }
+
+    /** As if the leader had handed over: JRaft has no other way to begin an election before its timeout. */
+    @Override
+    public void elect(long term) {
+        node.handleTimeoutNowRequest(adapter.timeoutNow(self(), term), new RpcRequestClosure(new Nobody()));
+    }
+
+    /** As if JRaft had asked by itself. */
+    @Override
+    public void enterTermOf(Address other, long term, long later) {
+        node.handlePreVoteResponse(
+                PeerIds.of(other),
+                term,
+                RequestVoteResponse.newBuilder()
+                        .setTerm(later)
+                        .setGranted(false)
+                        .build());
+    }
+
+    /** Takes the answer to a request that no other node has sent. */
+    private static final class Nobody implements RpcContext {
+        @Override
+        public void sendResponse(Object response) {}
+
+        @Override
+        public Connection getConnection() {
+            throw new UnsupportedOperationException("there is none");
+        }
+
+        @Override
+        public String getRemoteAddress() {
+            return "this node";
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.trivet.server.raft.node;
+
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.statemachine.outcome.Outcome;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's part in its Raft group. Thread-safe.
+ *
+ * <p>Raft has one lock, which it also holds while it writes its vote, and while it connects to a silent member. A method that <i>locks</i>
+ * may thus wait for seconds, and must not be called on an I/O thread.
+ */
+public interface RaftNode {
+    /**
+     * @param leader null when none is known
+     * @param appliedIndex counts Raft's own entries too
+     * @param committedIndex as the apply thread knows it, so it may lag
+     */
+    record State(@Nullable Address leader, long appliedIndex, long committedIndex) {}
+
+    /** @param isBusy whether the voters are changing, or another transfer runs */
+    record TransferRefusal(boolean isBusy, String reason) {}
+
+    Address self();
+
+    boolean isLeader();
+
+    /** Calls the reader with the lock held, or not at all if that is taken. The state is null once the node has failed or stops. */
+    void tryRead(Consumer<@Nullable State> reader);
+
+    RaftLog log();
+
+    /** Locks. */
+    Voters voters();
+
+    // Progress
+
+    /** Does not lag: a leader raises it before a follower, or its own state machine, can learn of it. */
+    long commitIndex();
+
+    /**
+     * Raises a follower's commit index, as a message from its leader would. Does nothing if the index is already as high, if this node
+     * leads by now, or if the apply thread's queue is full.
+     *
+     * @param index of a committed entry that this node's log has
+     */
+    void raiseCommitIndex(long index);
+
+    /** Counts Raft's own entries too, which a state machine does not see. */
+    long appliedIndex();
+
+    /** @param listener receives that index on the apply thread after each batch of entries, but not after a snapshot */
+    void onApplied(LongConsumer listener);
+
+    // For a leader
+
+    /** Completes with the outcomes once the store has applied the entry. Fails at once if the queue is full. */
+    CompletableFuture<List<Outcome>> append(byte[] proposal);
+
+    /** Completes with whether a quorum has confirmed this leader, and the commit index is applied. May never complete during a stop. */
+    CompletableFuture<Boolean> confirmLeadership();
+
+    /**
+     * The voters, or the observers, of the current configuration. Locks.
+     *
+     * @throws FailureException when this node does not lead
+     */
+    Set<Address> configured(boolean observers);
+
+    /**
+     * Completes when the change is committed. Locks, as do the next three.
+     *
+     * @param margin how many entries the member may lack when it gets its vote
+     */
+    CompletableFuture<Void> addVoter(Address member, int margin);
+
+    CompletableFuture<Void> removeVoter(Address member);
+
+    CompletableFuture<Void> addObserver(Address member);
+
+    CompletableFuture<Void> removeObserver(Address member);
+
+    /**
+     * Begins a transfer, whose end is not reported. Locks.
+     *
+     * @param to null for the voter with the longest log
+     * @return null when it has begun
+     */
+    @Nullable TransferRefusal transferLeadership(@Nullable Address to);
+
+    /** Tells another voter to begin an election, and completes with whether it has. */
+    CompletableFuture<Boolean> requestElection(Address voter, long term);
+
+    boolean isConnected(Address member);
+}

@@ -1,0 +1,132 @@
+package io.trivet.server.raft.peer;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import io.trivet.server.raft.node.RaftEntry;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out that the leader's log lacks an entry that this node has applied. Raft rules that out unless a member has forgotten entries that
+ * it acknowledged, as when its data directory is put back to an earlier copy. JRaft would cut the log below the store, or acknowledge the
+ * leader's entries without storing them, and this replica would differ for good.
+ *
+ * <p>Each finding contradicts a property of Raft (Ongaro's dissertation, figure 3.2), so a sound cluster has none:
+ *
+ * <ul>
+ *   <li>Leader Completeness: a leader of this node's term, or a later one, has another term at an index that this node has applied.
+ *   <li>State Machine Safety: any leader has committed another entry at such an index.
+ *   <li>Log Matching: the leader has other writes at the same index and term; see {@link EntryChecksum}.
+ * </ul>
+ *
+ * <p>Thread-safe. It may read entries of the log, but not for those that the leader only appends.
+ */
+public final class DivergenceCheck {
+
+    /** This node's log, and how much of it is applied. */
+    public interface Log {
+
+        /** The last entry that was applied from the log, also one of Raft itself. Not that of a snapshot, which replaces the log later. */
+        long appliedIndex();
+
+        /** The term that this node is in. */
+        long currentTerm();
+
+        long lastIndex();
+
+        /** The term of an entry; 0 when the log does not have it. */
+        long term(long index);
+
+        /** An entry that is synced; null for any other. */
+        @Nullable RaftEntry entry(long index);
+    }
+
+    private final Log log;
+    private final LongConsumer conflict;
+    private final Runnable collision;
+    private final long termAtStart;
+    private volatile boolean hasHeardLeader;
+
+    /**
+     * @param conflict receives an applied index at which the leader has another term
+     * @param collision runs when the leader has other writes at the same index and term
+     */
+    public DivergenceCheck(Log log, LongConsumer conflict, Runnable collision) {
+        this.log = log;
+        this.conflict = conflict;
+        this.collision = collision;
+        this.termAtStart = log.currentTerm();
+    }
+
+    /** Whether JRaft may have the message. */
+    public boolean accepts(AppendEntriesRequest request) {
+        if (request.getTerm() < log.currentTerm()) {
+            return acceptsOfEarlierTerm(EntryChecksum.in(request, EntryChecksum.Of.COMMITTED));
+        }
+        hasHeardLeader = true;
+        EntryChecksum checksum = EntryChecksum.in(request, EntryChecksum.Of.PREVIOUS);
+        long index = request.getPrevLogIndex();
+        long last = log.lastIndex();
+        // If the entry before is wrong, JRaft refuses these, and the leader probes: with data, but without entries.
+        boolean isUsual = request.getEntriesCount() > 0 ? index >= last : !request.hasData();
+        if (isUsual && checksum == null) {
+            return true;
+        }
+        boolean agrees = hasTerm(request.getTerm(), index, request.getPrevLogTerm()) && hasWrites(checksum);
+        for (EntryMeta entry : request.getEntriesList()) {
+            if (!agrees || ++index > last) {
+                break;
+            }
+            boolean isWrite = entry.getType() == EntryType.ENTRY_TYPE_DATA && entry.hasChecksum();
+            agrees = hasTerm(request.getTerm(), index, entry.getTerm())
+                    && hasWrites(isWrite ? new EntryChecksum(index, entry.getTerm(), entry.getChecksum()) : null);
+        }
+        return agrees;
+    }
+
+    /**
+     * JRaft would depose this leader, and this node could win the election: then all that serve now would exit. So the node that returns
+     * compares what the leader has committed. A node that has had a leader leaves that to the other side, which learns its term.
+     */
+    private boolean acceptsOfEarlierTerm(@Nullable EntryChecksum committed) {
+        boolean returns = !hasHeardLeader && log.currentTerm() == termAtStart;
+        return !returns
+                || committed == null
+                || (hasTerm(Long.MAX_VALUE, committed.index(), committed.term()) && hasWrites(committed));
+    }
+
+    /** The same for a snapshot. Only its last entry can be compared. */
+    public boolean accepts(InstallSnapshotRequest request) {
+        return hasTerm(
+                request.getTerm(),
+                request.getMeta().getLastIncludedIndex(),
+                request.getMeta().getLastIncludedTerm());
+    }
+
+    /** Whether the leader of a term can have an entry with this index and term. Terms never fall along a log. */
+    private boolean hasTerm(long leaderTerm, long index, long term) {
+        long applied = log.appliedIndex(); // before the current term, which is then at least the one that committed it
+        if (index == 0 || leaderTerm < log.currentTerm()) {
+            return true;
+        }
+        long appliedTerm = log.term(applied);
+        long own = index <= applied ? log.term(index) : 0;
+        boolean differs = own != 0
+                ? own != term
+                : appliedTerm != 0 && (index <= applied ? term > appliedTerm : term < appliedTerm);
+        if (differs) {
+            conflict.accept(Math.min(index, applied));
+        }
+        return !differs;
+    }
+
+    private boolean hasWrites(@Nullable EntryChecksum leaders) {
+        boolean differs = leaders != null && leaders.contradicts(log.entry(leaders.index()));
+        if (differs) {
+            collision.run();
+        }
+        return !differs;
+    }
+}

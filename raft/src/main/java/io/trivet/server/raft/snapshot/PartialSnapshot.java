@@ -1,0 +1,216 @@
+package io.trivet.server.raft.snapshot;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RemotingException;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.folder.CopyMarker;
+import io.trivet.server.folder.DataFiles;
+import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.snapshot.DownloadGate.NoSpaceException;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What has arrived of a leader's snapshot, in a folder of its own. It stays there when the copy is interrupted or the node
+ * ends, and the next copy continues behind it.
+ *
+ * <p>The next snapshot may be another one. So each file has its digest in its name, and counts only where the manifest has the
+ * same digest. The snapshots of one node share most of their table files; those of two nodes hardly any.
+ *
+ * <p>Used by one thread at a time, except {@link #loading}.
+ */
+final class PartialSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.PartialSnapshot");
+    private static final String UNFINISHED = ".part";
+    private static final long LOG_INTERVAL = Duration.ofSeconds(10).toNanos();
+
+    private final Scheduler scheduler;
+    private final Path folder;
+    private final DownloadGate gate;
+    private volatile Loading loading = Loading.NONE;
+    private int missingFiles;
+    private long loggedAt; // 0 until something has arrived
+
+    /** @param folder on the file system of the snapshots; need not exist */
+    PartialSnapshot(Scheduler scheduler, Path folder, DownloadGate gate) {
+        this.scheduler = scheduler;
+        this.folder = folder;
+        this.gate = gate;
+    }
+
+    /** How much has arrived of the snapshot that is being received, or that waits for space. */
+    Loading loading() {
+        Loading now = loading;
+        return now.equals(Loading.NONE) ? gate.refusal().loading() : now;
+    }
+
+    /** Nothing is being received now. */
+    void pause() {
+        loading = Loading.NONE;
+    }
+
+    /**
+     * Receives what is missing of a snapshot, and deletes what belongs to others. Writes no byte unless the rest fits.
+     *
+     * @param meta the leader's description of it
+     * @param own has files that need not be sent
+     * @return the directory of the complete snapshot, which has no name yet
+     * @throws NoSpaceException when the rest does not fit on the disk
+     * @throws RemotingException when the leader does not send the rest
+     * @throws DamagedException when what it sends is damaged
+     */
+    Path receive(LeaderSnapshot leader, SnapshotMeta meta, OwnSnapshot own)
+            throws IOException, RemotingException, InterruptedException {
+        SnapshotChecksum.verify(meta, folder);
+        byte[] manifestBytes = leader.manifest();
+        CheckpointManifest manifest = CheckpointManifest.decode(manifestBytes, folder);
+        loading = new Loading(0, manifest.partBytes());
+        missingFiles = manifest.parts().size();
+        try {
+            Disk.makeFolders(folder);
+            loading = loading.plus(retain(manifest));
+            List<Part> missing = missing(manifest, own);
+            missingFiles = missing.size();
+            gate.requireSpace(loading, missingFiles);
+            Disk.replace(folder.resolve(CheckpointManifest.FILE_NAME), manifestBytes);
+            for (Part part : missing) {
+                receive(part, leader);
+                missingFiles--;
+            }
+        } catch (IOException e) {
+            gate.requireSpace(loading, missingFiles); // another program may have filled the disk since the last part
+            throw e;
+        }
+        return finish(meta, manifest);
+    }
+
+    /** Takes the files that this node's own snapshot has, and returns those that the leader has to send. */
+    private List<Part> missing(CheckpointManifest manifest, OwnSnapshot own) throws IOException {
+        List<Part> missing = new ArrayList<>();
+        for (Part part : manifest.parts()) {
+            Path file = file(part);
+            if (Files.exists(file)) {
+                continue;
+            }
+            if (!Files.exists(unfinished(file)) && own.link(part, file)) {
+                loading = loading.plus(part.bytes());
+            } else {
+                missing.add(part);
+            }
+        }
+        return missing;
+    }
+
+    /** Deletes all files that a snapshot does not have, and returns the size of the others. */
+    private long retain(CheckpointManifest manifest) throws IOException {
+        Set<Path> wanted = manifest.parts().stream().map(this::file).collect(Collectors.toSet());
+        wanted.addAll(wanted.stream().map(PartialSnapshot::unfinished).toList());
+        long bytes = 0;
+        for (Path file : Disk.list(folder)) {
+            if (wanted.contains(file)) {
+                bytes += Files.size(file);
+            } else if (!file.endsWith(CheckpointManifest.FILE_NAME)) {
+                Files.delete(file);
+            }
+        }
+        return bytes;
+    }
+
+    /**
+     * Receives what is missing of a file, and keeps it only if it is right. A wrong one is asked for again from its beginning, at which the
+     * leader verifies its own. If it arrived in several attempts, its beginning may also have been lost in a power failure.
+     *
+     * @throws DamagedException when it is wrong again
+     */
+    private void receive(Part part, LeaderSnapshot leader) throws IOException, RemotingException, InterruptedException {
+        Path begun = unfinished(file(part));
+        try {
+            receiveVerified(part, leader, begun);
+        } catch (DamagedException e) {
+            LOG.debug("{} is asked for again", part.name(), e);
+            receiveVerified(part, leader, begun);
+        }
+        Disk.rename(begun, file(part));
+    }
+
+    private void receiveVerified(Part part, LeaderSnapshot leader, Path file)
+            throws IOException, RemotingException, InterruptedException {
+        leader.append(part.name(), file, this::arrived);
+        try {
+            part.verify(file);
+        } catch (DamagedException e) {
+            loading = loading.plus(-Files.size(file));
+            Files.delete(file);
+            throw e;
+        }
+    }
+
+    private void arrived(long bytes) throws NoSpaceException {
+        loading = loading.plus(bytes);
+        gate.requireSpace(loading, missingFiles);
+        long now = scheduler.nanoTime();
+        if (loggedAt == 0) {
+            loggedAt = now;
+        } else if (now - loggedAt >= LOG_INTERVAL) {
+            loggedAt = now;
+            LOG.info("loads the data: {}", loading);
+        }
+    }
+
+    /**
+     * Makes what has arrived the unnamed snapshot, and syncs it: the previous snapshot is deleted as soon as this one has its name.
+     */
+    private Path finish(SnapshotMeta meta, CheckpointManifest manifest) throws IOException {
+        Path snapshots = Disk.parent(folder);
+        Path unnamed = DataFiles.unnamedSnapshot(snapshots);
+        Path checkpoint = DataFiles.checkpoint(unnamed);
+        CopyMarker.add(snapshots, manifest.index());
+        Disk.deleteTree(unnamed);
+        Disk.makeFolders(checkpoint);
+        for (Part part : manifest.parts()) {
+            Files.move(file(part), checkpoint.resolve(part.name()));
+        }
+        Files.move(folder.resolve(CheckpointManifest.FILE_NAME), checkpoint.resolve(CheckpointManifest.FILE_NAME));
+        Disk.syncFolder(checkpoint);
+        Disk.deleteTree(folder);
+        StoredSnapshot.describe(unnamed, meta, manifest);
+        loggedAt = 0;
+        return unnamed;
+    }
+
+    /** Deletes everything if the snapshot is not newer than an index. */
+    void discardUpTo(long index) throws IOException {
+        if (Files.exists(folder) && index() <= index) {
+            Disk.deleteTree(folder);
+        }
+    }
+
+    private long index() {
+        try {
+            return CheckpointManifest.read(folder).index();
+        } catch (StoreException e) {
+            return 0; // of no use without a manifest
+        }
+    }
+
+    private Path file(Part part) {
+        return folder.resolve(part.sha256() + "." + part.name());
+    }
+
+    private static Path unfinished(Path file) {
+        return file.resolveSibling(file.getFileName() + UNFINISHED);
+    }
+}

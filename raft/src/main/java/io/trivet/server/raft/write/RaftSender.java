@@ -1,0 +1,99 @@
+package io.trivet.server.raft.write;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.membership.LeaderDrain;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.node.RaftNode;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.outcome.OutcomeCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Appends batches to the log, or sends them to the leader's {@code PeerService}. */
+public final class RaftSender implements WriteSender {
+
+    private final RaftNode node;
+    private final CachedRaftState raftState;
+    private final Members members;
+    private final PeerTransport transport;
+    private final Store store;
+    private final ClusterClock clock;
+    private final LeaderDrain drain;
+    private final SpaceGate space;
+    private final QueueMetrics metrics;
+
+    public RaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
+
+        this.node = context.node();
+        this.raftState = context.raftState();
+        this.members = context.members();
+        this.transport = context.transport();
+        this.store = store;
+        this.clock = clock;
+        this.drain = context.drain();
+        this.space = new SpaceGate(context.space(), store);
+        this.metrics = metrics;
+    }
+
+    @Override
+    public Address self() {
+        return node.self();
+    }
+
+    @Override
+    public @Nullable Address leader() {
+        return raftState.leader();
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> append(List<Write> writes) {
+        return clock.isLeading()
+                ? drain.append(() -> space.append(writes, this::appendEntry))
+                : CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
+    }
+
+    private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {
+
+        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis()), store.level());
+        metrics.appending(writes.size());
+        return node.append(entry);
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline) {
+        if (!members.has(leader)) {
+            return CompletableFuture.failedFuture(
+                    FailureException.noLeader("the leader " + leader + " is not a member that this node knows"));
+        }
+        metrics.forwarding(writes.size());
+        return transport
+                .ask(leader, PeerRequest.Kind.PROPOSE, ProposalCodec.encode(new Proposal(0, writes)), deadline)
+                .thenApply(response -> outcomes(response, writes.size()))
+                .whenComplete((outcomes, failure) -> metrics.forwarded(writes.size(), failure));
+    }
+
+    private static List<Outcome> outcomes(PeerResponse response, int expected) {
+        if (response.result() == PeerResponse.Result.REFUSED) {
+            throw FailureException.noLeader("the leader refused the write: " + response.message());
+        }
+        List<Outcome> outcomes = OutcomeCodec.decode(ByteBuffer.wrap(response.body()));
+        if (outcomes.size() != expected) {
+            throw FailureException.unknown(
+                    "the leader sent " + outcomes.size() + " outcomes for " + expected + " writes");
+        }
+        return outcomes;
+    }
+}
