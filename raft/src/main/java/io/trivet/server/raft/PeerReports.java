@@ -8,6 +8,7 @@ import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.Question;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -15,7 +16,8 @@ import java.util.function.Supplier;
 /** Carries reports over the connections between members. */
 final class PeerReports implements MemberReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final byte[] NOTHING = {};
+    private static final Question<byte[]> REPORT = new Question<>(PeerRequest.Kind.METRICS, body -> body);
+    ;
 
     private final RaftContext context;
     private volatile Supplier<CompletableFuture<byte[]>> own =
@@ -32,14 +34,7 @@ final class PeerReports implements MemberReports {
 
     @Override
     public CompletableFuture<byte[]> ask(Member member) {
-        return context.transport()
-                .ask(member.raft(), PeerRequest.Kind.METRICS, NOTHING, Deadline.after(TIMEOUT, context.scheduler()))
-                .thenApply(response -> {
-                    if (response.result() != PeerResponse.Result.OK) {
-                        throw FailureException.unknown(response.message());
-                    }
-                    return response.body();
-                });
+        return context.transport().ask(member.raft(), REPORT, Deadline.after(TIMEOUT, context.scheduler()));
     }
 
     @Override

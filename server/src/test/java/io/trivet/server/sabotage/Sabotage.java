@@ -14,7 +14,10 @@ import net.bytebuddy.matcher.ElementMatcher;
 enum Sabotage {
     READS_WITHOUT_BARRIER(ReadsWithoutBarrier.class, "io.trivet.server.service.KeyValueService", named("barrier")),
     READ_JOINS_ROUND(ReadJoinsRound.class, "io.trivet.server.raft.read.ReadBarrier", named("finish")),
-    FORWARDS_TWICE(ForwardsTwice.class, "io.trivet.server.raft.peer.PeerTransport", named("ask")),
+    FORWARDS_TWICE(
+            ForwardsTwice.class,
+            "io.trivet.server.raft.peer.PeerTransport",
+            named("ask").and(takesArguments(4))),
     SENT_TWICE(SentTwice.class, "io.trivet.server.raft.write.WriteQueue", named("isForLeaderChange")),
     UNKNOWN_AS_NOT_APPLIED(UnknownAsNotApplied.class, "io.trivet.server.failure.FailureException", named("unknown")),
     APPLIED_TWICE(

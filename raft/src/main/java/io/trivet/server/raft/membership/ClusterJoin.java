@@ -9,6 +9,8 @@ import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
@@ -20,10 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +107,7 @@ public final class ClusterJoin {
             if (formation != null) {
                 return formation;
             }
-            String now = step(ask());
+            String now = step(ask().received());
             if (!now.isEmpty()) {
                 waiting.accept(now);
                 if (log.isNew(now)) {
@@ -120,26 +120,15 @@ public final class ClusterJoin {
         }
     }
 
-    /**
-     * Asks all other members in the configuration to introduce themselves; those that do not answer in time are left
-     * out.
-     */
-    private Map<NodeConfig.Member, Introduction> ask() {
-        Deadline deadline = Deadline.after(PATIENCE, scheduler);
-        Map<NodeConfig.Member, CompletableFuture<@Nullable Introduction>> answers = new LinkedHashMap<>();
-        for (NodeConfig.Member member : config.members()) {
-            if (!member.id().equals(config.nodeId())) {
-                answers.put(member, transport.introduction(member.raft(), deadline));
-            }
-        }
-        Map<NodeConfig.Member, Introduction> found = new LinkedHashMap<>();
-        answers.forEach((member, answer) -> {
-            Introduction introduction = answer.join();
-            if (introduction != null) {
-                found.put(member, introduction);
-            }
-        });
-        return found;
+    private Responses<NodeConfig.Member, Introduction> ask() {
+        List<NodeConfig.Member> others = config.members().stream()
+                .filter(member -> !member.id().equals(config.nodeId()))
+                .toList();
+        return Responses.ofAll(
+                        others,
+                        Deadline.after(PATIENCE, scheduler),
+                        (member, by) -> transport.ask(member.raft(), Question.INTRODUCTION, by))
+                .join();
     }
 
     /** Takes the step that the answers allow. Returns what this node is still waiting for, empty when it is nothing. */

@@ -2,11 +2,14 @@ package io.trivet.server.raft.membership;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
@@ -53,17 +56,18 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
         MemberStatus own = ownStatus.get();
         List<Member> asked = members.list();
         behind.retain(asked.stream().map(Member::id).toList());
-        Deadline deadline = Deadline.after(TIMEOUT, scheduler);
-        List<CompletableFuture<MemberStatus>> answers = asked.stream()
-                .map(member ->
-                        member.id().equals(self) ? CompletableFuture.completedFuture(own) : measure(member, deadline))
-                .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> combine(
+        return Responses.ofAll(
+                        asked,
+                        Deadline.after(TIMEOUT, scheduler),
+                        (member, by) ->
+                                member.id().equals(self) ? CompletableFuture.completedFuture(own) : measure(member, by))
+                .thenApply(found -> combine(
                         asked,
                         members::isObserver,
                         own,
-                        answers.stream().map(CompletableFuture::join).toList()));
+                        asked.stream()
+                                .map(member -> found.received().getOrDefault(member, MemberStatus.UNREACHABLE))
+                                .toList()));
     }
 
     @Override
@@ -73,17 +77,19 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
 
     @Override
     public MemberStatus statusOf(io.trivet.statemachine.command.Member member) {
-        return transport
-                .status(Members.addressed(member).raft(), Deadline.after(TIMEOUT, scheduler))
-                .join();
+        return status(Members.raft(member), Deadline.after(TIMEOUT, scheduler)).join();
     }
 
     /** Measures the member when its own answer arrives, as the slowest answer may take half a second longer. */
     private CompletableFuture<MemberStatus> measure(Member member, Deadline deadline) {
-        return transport.status(member.raft(), deadline).thenApply(status -> {
+        return status(member.raft(), deadline).thenApply(status -> {
             behind.answered(member.id(), status);
             return status;
         });
+    }
+
+    private CompletableFuture<MemberStatus> status(Address of, Deadline deadline) {
+        return transport.ask(of, Question.STATUS, deadline).exceptionally(failure -> MemberStatus.UNREACHABLE);
     }
 
     static ClusterStatus combine(

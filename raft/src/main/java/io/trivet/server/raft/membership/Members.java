@@ -85,6 +85,14 @@ public final class Members implements Leadership.NodeIds {
                 .toList();
     }
 
+    /** The Raft addresses of all members but one. */
+    public List<Address> others(String id) {
+        return list().stream()
+                .filter(member -> !member.id().equals(id))
+                .map(NodeConfig.Member::raft)
+                .toList();
+    }
+
     /** Whether a member never votes. */
     boolean isObserver(String id) {
         Member member = current().member(id);

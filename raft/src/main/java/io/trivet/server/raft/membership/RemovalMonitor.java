@@ -3,11 +3,15 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,16 +79,17 @@ public final class RemovalMonitor implements Runnable {
     }
 
     private void askOthers() {
-        Deadline deadline = Deadline.after(PATIENCE, context.scheduler());
-        for (NodeConfig.Member member : members.list()) {
-            if (!member.id().equals(context.self())) {
-                context.transport().introduction(member.raft(), deadline).thenAccept(introduction -> {
-                    if (introduction != null && introduction.provesRemoval(members.formation(), members.instance())) {
+        Predicate<Introduction> isProof = other -> other.provesRemoval(members.formation(), members.instance());
+        Responses.until(
+                        members.others(context.self()),
+                        Deadline.after(PATIENCE, context.scheduler()),
+                        (member, by) -> context.transport().ask(member, Question.INTRODUCTION, by),
+                        isProof)
+                .thenAccept(found -> {
+                    if (found.received().values().stream().anyMatch(isProof)) {
                         reportRemoved();
                     }
                 });
-            }
-        }
     }
 
     private void reportRemoved() {

@@ -15,7 +15,6 @@ import io.trivet.server.transport.PeerConnection;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.UnsentException;
 import io.trivet.statemachine.command.Level;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * writes never queue behind log replication. A request is sent at most once. Thread-safe; nothing blocks.
  */
 public final class PeerTransport {
-    private static final byte[] NOTHING = {};
+    ;
 
     private final String clusterId;
     private volatile String group = "";
@@ -97,36 +96,15 @@ public final class PeerTransport {
         group = toGroup;
     }
 
-    /** Asks a node to introduce itself; completes with null when it does not. */
-    public CompletableFuture<@Nullable Introduction> introduction(Address of, Deadline deadline) {
-        return ask(of, PeerRequest.Kind.INTRODUCE, NOTHING, deadline)
-                .<@Nullable Introduction>thenApply(PeerTransport::introduction)
-                .exceptionally(failure -> null);
+    /** Asks a question. Fails as {@link #ask(Address, PeerRequest.Kind, byte[], Deadline)}, or as {@link Question#read}. */
+    public <T> CompletableFuture<T> ask(Address to, Question<T> question, Deadline deadline) {
+        return ask(to, question.kind(), question.body(), deadline).thenApply(response -> question.read(to, response));
     }
 
-    private static @Nullable Introduction introduction(PeerResponse response) {
-        try {
-            return response.result() == PeerResponse.Result.OK ? PeerCodec.decodeIntroduction(response.body()) : null;
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    /** Asks a member for its status; completes with {@link MemberStatus#UNREACHABLE} when it does not tell. */
-    public CompletableFuture<MemberStatus> status(Address of, Deadline deadline) {
-        return ask(of, PeerRequest.Kind.STATUS, NOTHING, deadline)
-                .thenApply(PeerTransport::status)
-                .exceptionally(failure -> MemberStatus.UNREACHABLE);
-    }
-
-    private static MemberStatus status(PeerResponse response) {
-        try {
-            return response.result() == PeerResponse.Result.OK
-                    ? PeerCodec.decodeStatus(response.body())
-                    : MemberStatus.UNREACHABLE;
-        } catch (IOException e) {
-            return MemberStatus.UNREACHABLE;
-        }
+    /** Asks several members the same question. */
+    public <T> CompletableFuture<Responses<Address, T>> askAll(
+            Collection<Address> all, Question<T> question, Deadline deadline) {
+        return Responses.ofAll(all, deadline, (member, by) -> ask(member, question, by));
     }
 
     /** Why the nodes at these addresses did not answer their last requests; empty when they did, or got none. */

@@ -4,24 +4,21 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
-import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Question;
 import io.trivet.statemachine.command.ByteReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Asks the other members for what a repair needs; see {@link Donor}. Used by one thread, which it blocks. */
 final class Donors {
@@ -31,7 +28,7 @@ final class Donors {
     private final Scheduler scheduler;
     private final PeerTransport transport;
     private final Address self;
-    private final byte[] instance;
+    private final Question<DonorReport> report;
     private final Set<Address> known = new LinkedHashSet<>();
 
     /** Begins with the members of the configuration and of the last run, and learns of others from them. */
@@ -39,69 +36,54 @@ final class Donors {
         this.scheduler = scheduler;
         this.transport = transport;
         this.self = config.self().raft();
-        this.instance = folder.identity().instance().getBytes(StandardCharsets.UTF_8);
+        this.report = new Question<>(
+                Kind.REPORT_FOR_REPAIR,
+                folder.identity().instance().getBytes(StandardCharsets.UTF_8),
+                DonorReport::decode);
         known.addAll(KnownMembers.of(config, folder).all());
     }
 
     /** The reports of those that respond. */
     Map<Address, DonorReport> survey() {
-        Map<Address, CompletableFuture<@Nullable DonorReport>> asked = new LinkedHashMap<>();
-        for (Address member : known) {
-            asked.put(
-                    member,
-                    ask(member, Kind.REPORT_FOR_REPAIR, instance, REPORT_TIMEOUT)
-                            .<@Nullable DonorReport>thenApply(DonorReport::decode)
-                            .exceptionally(failure -> null));
-        }
-        Map<Address, DonorReport> reports = new LinkedHashMap<>();
-        asked.forEach((member, response) -> {
-            DonorReport report = response.join();
-            if (report != null) {
-                reports.put(member, report);
-                report.voters().stream().filter(voter -> !voter.equals(self)).forEach(known::add);
-            }
-        });
+        Map<Address, DonorReport> reports = askAll(known, report);
+        reports.values().stream()
+                .flatMap(each -> each.voters().stream())
+                .filter(voter -> !voter.equals(self))
+                .forEach(known::add);
         return reports;
     }
 
-    /** Asks these members for their status. */
+    /** The statuses of those of these members that respond. */
     List<MemberStatus> statuses(List<Address> members) {
-        Deadline deadline = Deadline.after(REPORT_TIMEOUT, scheduler);
-        List<CompletableFuture<MemberStatus>> asked = members.stream()
-                .map(member -> transport.status(member, deadline))
-                .toList();
-        return asked.stream().map(CompletableFuture::join).toList();
+        return List.copyOf(askAll(members, Question.STATUS).values());
+    }
+
+    private <T> Map<Address, T> askAll(Collection<Address> members, Question<T> question) {
+        return transport
+                .askAll(members, question, Deadline.after(REPORT_TIMEOUT, scheduler))
+                .join()
+                .received();
     }
 
     /** As {@link RecordSource#read(long, int)}; empty when the member does not respond. */
     List<byte[]> readLog(Address of, long from) {
-        return ask(
-                        of,
-                        Kind.READ_LOG,
-                        ByteBuffer.allocate(Long.BYTES).putLong(from).array(),
-                        TIMEOUT)
-                .thenApply(body -> new ByteReader(ByteBuffer.wrap(body), "a member's records")
-                        .list(Integer.BYTES, ByteReader::bytes))
-                .exceptionally(failure -> List.of())
-                .join();
+        byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(from).array();
+        return ask(of, new Question<>(Kind.READ_LOG, index, Donors::records), List.of());
+    }
+
+    private static List<byte[]> records(byte[] body) {
+        return new ByteReader(ByteBuffer.wrap(body), "a member's records").list(Integer.BYTES, ByteReader::bytes);
     }
 
     /** The URI of a member's snapshot; empty when it has none, or does not respond. */
     String offerSnapshot(Address of) {
-        return ask(of, Kind.OFFER_SNAPSHOT, new byte[0], TIMEOUT)
-                .thenApply(body -> new String(body, StandardCharsets.UTF_8))
-                .exceptionally(failure -> "")
-                .join();
+        return ask(of, new Question<>(Kind.OFFER_SNAPSHOT, body -> new String(body, StandardCharsets.UTF_8)), "");
     }
 
-    private CompletableFuture<byte[]> ask(Address member, Kind kind, byte[] body, Duration timeout) {
+    private <T> T ask(Address member, Question<T> question, T otherwise) {
         return transport
-                .ask(member, kind, body, Deadline.after(timeout, scheduler))
-                .thenApply(response -> {
-                    if (response.result() != PeerResponse.Result.OK) {
-                        throw FailureException.unknown(response.message());
-                    }
-                    return response.body();
-                });
+                .ask(member, question, Deadline.after(TIMEOUT, scheduler))
+                .exceptionally(failure -> otherwise)
+                .join();
     }
 }

@@ -11,6 +11,7 @@ import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
@@ -107,15 +108,9 @@ public final class MarkExchange implements AutoCloseable {
      * @throws Refusal when one knows that this node had come further
      */
     public void requireNothingForgotten() {
-        CompletableFuture<Void> leaderHeard = new CompletableFuture<>();
-        CompletableFuture<?>[] asked = others().stream()
-                .map(other -> exchange(other).thenAccept(leads -> {
-                    if (leads) {
-                        leaderHeard.complete(null);
-                    }
-                }))
-                .toArray(CompletableFuture<?>[]::new);
-        await(CompletableFuture.anyOf(leaderHeard, CompletableFuture.allOf(asked)), START_PATIENCE);
+        await(
+                Responses.until(others(), Deadline.after(TIMEOUT, scheduler), this::exchange, leads -> leads),
+                START_PATIENCE);
         if (forgotten.isDone()) {
             throw Reason.LOST_WRITES.because(forgotten.join());
         }
@@ -202,10 +197,7 @@ public final class MarkExchange implements AutoCloseable {
     }
 
     private List<Address> others() {
-        return members.current().members().stream()
-                .filter(member -> !member.id().equals(address.id()))
-                .map(member -> Address.parse(member.raft()))
-                .toList();
+        return members.others(address.id());
     }
 
     private synchronized void save() {
@@ -221,8 +213,12 @@ public final class MarkExchange implements AutoCloseable {
 
     /** Completes with whether the member leads; never fails. A member that refuses is of an earlier release, or asks itself when it has started. */
     private CompletableFuture<Boolean> exchange(Address other) {
+        return exchange(other, Deadline.after(TIMEOUT, scheduler));
+    }
+
+    private CompletableFuture<Boolean> exchange(Address other, Deadline deadline) {
         return transport
-                .ask(other, PeerRequest.Kind.MARKS, message(), Deadline.after(TIMEOUT, scheduler))
+                .ask(other, PeerRequest.Kind.MARKS, message(), deadline)
                 .thenApply(response -> {
                     boolean leads = response.result() == PeerResponse.Result.OK && receive(response.body());
                     heard.add(other);

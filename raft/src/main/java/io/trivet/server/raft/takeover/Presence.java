@@ -2,6 +2,8 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.Question;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import java.io.IOException;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param removed the instances that its cluster has removed; empty while it starts, and from a node of 0.5.0
  */
 record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
+    static final Question<Presence> QUESTION = new Question<>(PeerRequest.Kind.PRESENCE, Presence::decode);
+
     private static final int VERSION = 1;
 
     /** Whether the node is part of a formation. */

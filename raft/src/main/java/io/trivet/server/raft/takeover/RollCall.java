@@ -2,6 +2,7 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.peer.Question;
 import io.trivet.server.transport.ListenerProbe;
 import java.time.Duration;
 import java.util.Objects;
@@ -37,11 +38,11 @@ record RollCall(Result result, @Nullable Presence presence, String trouble) {
             Throwable failure;
             try {
                 return new RollCall(
-                        Result.PRESENT, calls.tryPresence(member, deadline).get(), "");
+                        Result.PRESENT, calls.presence(member, deadline).get(), "");
             } catch (ExecutionException e) {
                 failure = Objects.requireNonNull(e.getCause());
             }
-            runs = !(failure instanceof TakeoverCalls.RefusedException)
+            runs = !(failure instanceof Question.RefusedException)
                     && (runs || ListenerProbe.answers(member.host(), member.port(), deadline));
             if (deadline.remainingMillis() < 2 * PAUSE.toMillis()) {
                 Result result = isMember.join() ? Result.TOO_OLD : runs ? Result.UNWILLING : Result.ABSENT;

@@ -7,8 +7,8 @@ import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Question;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -65,18 +64,18 @@ public final class Standing {
      */
     public void ask() throws IOException {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
-        Map<Address, CompletableFuture<@Nullable Presence>> responses = new HashMap<>();
-        asked.forEach(member -> responses.put(member, TakeoverCalls.presence(transport, member, deadline)));
+        Map<Address, Presence> responses =
+                transport.askAll(asked, Presence.QUESTION, deadline).join().received();
         Map<Member, Presence> claims = new HashMap<>();
-        for (Map.Entry<Address, CompletableFuture<@Nullable Presence>> response : responses.entrySet()) {
+        for (Map.Entry<Address, Presence> response : responses.entrySet()) {
             Address from = response.getKey();
-            Presence presence = response.getValue().join();
-            if (presence != null && presence.isOf(own)) {
+            Presence presence = response.getValue();
+            if (presence.isOf(own)) {
                 removed.addAll(presence.removed());
                 if (presence.removed().contains(folder.identity().instance())) {
                     confirmRemoval(from);
                 }
-            } else if (presence != null && witnesses.contains(from)) {
+            } else if (witnesses.contains(from)) {
                 claims.put(new Member(from.toString(), "", from.toString(), from.toString()), presence);
             }
         }
@@ -86,10 +85,12 @@ public final class Standing {
 
     private void confirmRemoval(Address witness) throws IOException {
         NodeIdentity self = folder.identity();
-        Introduction introduction = transport
-                .introduction(witness, Deadline.after(TakeoverCalls.PATIENCE, scheduler))
+        boolean isProved = transport
+                .ask(witness, Question.INTRODUCTION, Deadline.after(TakeoverCalls.PATIENCE, scheduler))
+                .thenApply(introduction -> introduction.provesRemoval(own, self.instance()))
+                .exceptionally(failure -> false)
                 .join();
-        if (introduction != null && introduction.provesRemoval(own, self.instance())) {
+        if (isProved) {
             folder.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
             throw Reason.REMOVED.because(self.nodeId() + " was removed from the cluster");
         }

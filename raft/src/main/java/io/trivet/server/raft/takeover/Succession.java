@@ -39,7 +39,7 @@ final class Succession {
         this.fatal = fatal;
     }
 
-    /** Completes as soon as a successor is noted. */
+    /** Completes as soon as a successor is noted, and fails if that is not possible. */
     CompletableFuture<Void> noted() {
         return noted;
     }
@@ -84,6 +84,7 @@ final class Succession {
             }
         } catch (IOException e) { // the node would go on in the old cluster
             fatal.halt("the takeover cannot be noted in " + folder.root() + ": " + Disk.reason(e), null);
+            noted.completeExceptionally(e);
             throw e;
         }
         if (goesOn) {
@@ -100,13 +101,15 @@ final class Succession {
     }
 
     /** The source tells the others before it restarts. They would otherwise find it out only afterwards. */
-    private CompletableFuture<Void> tellOthers(Formation successor) {
+    private CompletableFuture<?> tellOthers(Formation successor) {
         NodeIdentity self = folder.identity();
         List<Member> others = successor.hasSource(self.nodeId()) ? successor.members() : List.of();
-        return CompletableFuture.allOf(others.stream()
-                .filter(member -> !member.id().equals(self.nodeId()))
-                .map(member -> calls.tell(Members.raft(member), self))
-                .toArray(CompletableFuture<?>[]::new));
+        return calls.tell(
+                others.stream()
+                        .filter(member -> !member.id().equals(self.nodeId()))
+                        .map(Members::raft)
+                        .toList(),
+                self);
     }
 
     /** @throws Refusal that says what to do, when a takeover has left this node out */

@@ -5,13 +5,14 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds out that other members have taken over. They send nothing to a member that they have left out, and one of their own may have
@@ -73,40 +74,32 @@ final class SuccessorMonitor {
     /** @param patience how long the other members have to object to a takeover that leaves this node out */
     private CompletableFuture<?> ask(List<Member> asked, Membership known, Duration patience) {
         Witnesses witnesses = new Witnesses(members.formation(), members.instance(), known);
-        Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
-        CompletableFuture<Void> hasLeader = new CompletableFuture<>();
-        CompletableFuture<?>[] answers = asked.stream()
-                .map(member -> calls.presence(Members.raft(member), deadline).thenCompose(presence -> {
-                    if (presence == null) {
-                        return CompletableFuture.completedFuture(null);
-                    } else if (presence.isOf(members.formation()) && presence.hasLeader()) {
-                        hasLeader.complete(null);
-                    }
-                    return consider(witnesses, member, presence, patience);
-                }))
-                .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.anyOf(hasLeader, CompletableFuture.allOf(answers));
+        return Responses.until(
+                asked,
+                Deadline.after(TakeoverCalls.PATIENCE, scheduler),
+                (member, by) -> presence(member, by)
+                        .thenCompose(presence ->
+                                consider(witnesses, member, presence, patience).thenApply(done -> presence)),
+                presence -> presence.isOf(members.formation()) && presence.hasLeader());
+    }
+
+    private CompletableFuture<Presence> presence(Member of, Deadline deadline) {
+        return calls.presence(Members.raft(of), deadline);
     }
 
     private CompletableFuture<Void> consider(Witnesses witnesses, Member member, Presence presence, Duration patience) {
-        Map<Member, Presence> answers = new ConcurrentHashMap<>(Map.of(member, presence));
-        Formation claimed = witnesses.successor(answers);
+        Formation claimed = witnesses.successor(Map.of(member, presence));
         if (claimed == null) {
             return CompletableFuture.completedFuture(null);
         } else if (claimed.hasFounder(members.instance())) {
             return succession.follow(claimed);
         }
-        Deadline deadline = Deadline.after(patience, scheduler);
-        CompletableFuture<?>[] asked = others(witnesses.known()).stream()
-                .map(other -> calls.presence(Members.raft(other), deadline).thenAccept(answer -> {
-                    if (answer != null) {
-                        answers.put(other, answer);
-                    }
-                }))
-                .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(asked).thenCompose(all -> {
-            Formation confirmed = witnesses.successor(answers);
-            return confirmed == null ? CompletableFuture.completedFuture(null) : succession.follow(confirmed);
-        });
+        return Responses.ofAll(others(witnesses.known()), Deadline.after(patience, scheduler), this::presence)
+                .thenCompose(all -> {
+                    Map<Member, Presence> answers = new HashMap<>(Map.of(member, presence));
+                    answers.putAll(all.received());
+                    Formation confirmed = witnesses.successor(answers);
+                    return confirmed == null ? CompletableFuture.completedFuture(null) : succession.follow(confirmed);
+                });
     }
 }

@@ -2,8 +2,10 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.TokenVersion;
 import java.util.ArrayList;
@@ -14,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -88,11 +88,17 @@ final class Survey {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
         ExecutorService threads = scheduler.pool("trivet-roll-call", members.size());
         try {
-            Map<Member, CompletableFuture<RollCall>> answers = new LinkedHashMap<>();
-            members.forEach(member ->
-                    answers.put(member, Tasks.on(threads, () -> RollCall.of(Members.raft(member), calls, deadline))));
+            Responses<Member, RollCall> found = Responses.ofAll(
+                            members,
+                            deadline,
+                            (member, by) -> Tasks.on(threads, () -> RollCall.of(Members.raft(member), calls, by)))
+                    .join();
+            if (!found.failures().isEmpty()) { // a member that was not asked must not pass for lost
+                throw FailureException.unknown(
+                        "not all members could be asked: " + found.failures().values());
+            }
             Map<Member, Presence> present = new LinkedHashMap<>();
-            answers.forEach((member, answer) -> note(member, answer.join(), present));
+            found.received().forEach((member, call) -> note(member, call, present));
             return present;
         } finally {
             threads.shutdown();
@@ -112,20 +118,20 @@ final class Survey {
     }
 
     private void collectReports(Map<Member, Presence> present) {
-        Map<Member, CompletableFuture<LogReport>> answers = new LinkedHashMap<>();
+        List<Member> ofFormation = new ArrayList<>();
         present.forEach((member, presence) -> {
             if (presence.isOf(own)) {
-                answers.put(member, calls.report(Members.raft(member), token));
+                ofFormation.add(member);
             } else if (own.hasFounder(presence.identity().instance())) {
                 starting.add(member.id()); // it has not heard of this formation yet
             }
         });
-        answers.forEach((member, answer) -> {
-            try {
-                reports.add(answer.join());
-            } catch (CompletionException e) {
-                starting.add(member.id());
-            }
-        });
+        Responses<Member, LogReport> found = Responses.ofAll(
+                        ofFormation,
+                        Deadline.after(TakeoverCalls.DISK_PATIENCE, scheduler),
+                        (member, by) -> calls.report(Members.raft(member), token, by))
+                .join();
+        reports.addAll(found.received().values());
+        found.failures().keySet().forEach(member -> starting.add(member.id()));
     }
 }

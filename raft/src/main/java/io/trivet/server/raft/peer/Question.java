@@ -1,0 +1,44 @@
+package io.trivet.server.raft.peer;
+
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
+import java.io.IOException;
+
+/** A request to a member, and how its response is read. */
+public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder) {
+    public static final Question<MemberStatus> STATUS =
+            new Question<>(PeerRequest.Kind.STATUS, PeerCodec::decodeStatus);
+    public static final Question<Introduction> INTRODUCTION =
+            new Question<>(PeerRequest.Kind.INTRODUCE, PeerCodec::decodeIntroduction);
+
+    @FunctionalInterface
+    public interface Decoder<T> {
+        T decode(byte[] body) throws IOException;
+    }
+
+    /** A node has understood a request, and refused it. */
+    public static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    /** One without a body. */
+    public Question(PeerRequest.Kind kind, Decoder<T> decoder) {
+        this(kind, new byte[0], decoder);
+    }
+
+    /** @throws RefusedException when the node is of another cluster, or does not know the question */
+    public T read(Address from, PeerResponse response) {
+        if (response.result() != PeerResponse.Result.OK) {
+            throw new RefusedException(from + " has refused: " + response.message());
+        }
+        try {
+            return decoder.decode(response.body());
+        } catch (IOException e) {
+            throw FailureException.unknown(from + " has answered something unreadable: " + e.getMessage());
+        }
+    }
+}
