@@ -2,6 +2,7 @@ package io.trivet.server;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -13,12 +14,14 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.raft.jraft.JRaftGlobals;
+import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,9 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     /** More are hard to take in at a glance; package-info.java comes on top. */
     private static final int MAX_FILES = 29;
+
+    /** With {@code Internals}, which is not among these classes, that makes 45. */
+    private static final int MAX_USERS_OF_JRAFT = 44;
 
     /** How the names of methods begin that take their time or their threads from the machine. */
     private static final List<String> OF_THE_MACHINE = List.of(
@@ -61,14 +67,46 @@ class ArchitectureTest {
         assertEquals(Map.of(), files);
     }
 
+    /** The adapter, and the three packages with the parts that it gives JRaft. */
     @Test
-    void when_jraftIsUsed_then_itIsByTheRaftPackages() {
+    void when_jraftIsUsed_then_itIsInFourPackages_andByFewClasses() {
+        Set<String> users = CLASSES.stream()
+                .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(used -> used.getTargetClass().getName().startsWith("com.alipay.")))
+                .map(type -> type.getName().replaceAll("\\$.*", ""))
+                .collect(Collectors.toSet());
+        assertEquals(
+                List.of(),
+                users.stream()
+                        .filter(name ->
+                                !name.matches("io\\.trivet\\.server\\.raft\\.(jraft|peer|storage|snapshot)\\.\\w+"))
+                        .toList());
+        assertTrue(users.size() <= MAX_USERS_OF_JRAFT, users::toString);
+    }
+
+    /** JRaft hands its node to the vote's file, for errors. */
+    @Test
+    void when_jraftsNodeIsUsed_then_itIsByTheAdapter() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.trivet.server.raft..")
+                .resideOutsideOfPackage("io.trivet.server.raft.jraft")
+                .and()
+                .doNotBelongToAnyOf(RaftMeta.class)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("com.alipay..")
+                .haveNameMatching("com\\.alipay\\.sofa\\.jraft\\.(Node|core\\.NodeImpl|core\\.Internals)")
+                .check(CLASSES);
+    }
+
+    /** {@code Internals} has it all, in JRaft's package. */
+    @Test
+    void when_raftNeedsReflection_then_itIsInOnePlace() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.trivet.server.raft..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("java.lang.reflect")
                 .check(CLASSES);
     }
 

@@ -211,7 +211,7 @@ class RestartTest {
     void when_voteIsDamaged_then_nodeIsRefused() throws Exception {
         TestNode node = stoppedWithRecord();
         Files.write(node.config().dataDir().resolve("raft/meta/raft_meta"), new byte[] {1, 2, 3});
-        assertRefused(node, ExitCode.STORAGE, "Raft cannot start");
+        assertRefused(node, ExitCode.STORAGE, "the node cannot start from");
     }
 
     /** A full disk must not keep a node from starting only because it says once more whose folder this is. */

@@ -53,8 +53,7 @@ public final class DataFolder implements AutoCloseable {
                 folder.update(NodeIdentity.fresh(config.nodeId(), config.clusterId()));
             }
             RestoreMarker.delete(folder.root);
-            folder.checkState();
-            folder.checkOrigin(config);
+            folder.identity = IdentityRules.requireUsable(folder.identity, config.members(), folder.root);
             DownloadFolder.deleteIfDiskIsFull(DataFiles.snapshots(folder.raft()));
             folder.closeToOthers();
             folder.addCopy();
@@ -65,7 +64,7 @@ public final class DataFolder implements AutoCloseable {
         Path marker = RestoreMarker.find(root);
         if (marker != null) {
             throw Reason.WRONG_RESTORE.because(
-                    interrupted(root).getMessage() + ", or delete " + marker + " to start without data");
+                    IdentityRules.interrupted(root).getMessage() + ", or delete " + marker + " to start without data");
         }
     }
 
@@ -238,20 +237,14 @@ public final class DataFolder implements AutoCloseable {
     private static @Nullable NodeIdentity identity(Path root, @Nullable NodeIdentity expected) throws IOException {
         Path file = DataFiles.identity(root);
         if (FolderContent.isHalfMoved(root)) {
-            throw interrupted(root);
+            throw IdentityRules.interrupted(root);
         }
         if (!Disk.exists(file) && isUnused(root)) {
             return expected;
         }
         NodeIdentity identity = IdentityFile.readEither(root);
-        if (identity == null || expected == null) {
-            return identity;
-        } else if (!identity.clusterId().equals(expected.clusterId())) {
-            throw Reason.OTHER_NODE.because("the data folder " + root + " belongs to cluster " + identity.clusterId()
-                    + ", not " + expected.clusterId());
-        } else if (!identity.nodeId().equals(expected.nodeId())) {
-            throw Reason.OTHER_NODE.because(
-                    "the data folder " + root + " belongs to node " + identity.nodeId() + ", not " + expected.nodeId());
+        if (identity != null && expected != null) {
+            IdentityRules.requireOwner(identity, expected, root);
         }
         return identity;
     }
@@ -271,11 +264,6 @@ public final class DataFolder implements AutoCloseable {
      */
     private static boolean isUnused(Path root) throws IOException {
         return FolderContent.of(root).stream().allMatch(DataFiles::isOfIdentity);
-    }
-
-    private static Refusal interrupted(Path root) {
-        return Reason.WRONG_RESTORE.because(
-                "the restore into the data folder " + root + " was interrupted; run bin/restore again");
     }
 
     /**
@@ -331,36 +319,6 @@ public final class DataFolder implements AutoCloseable {
             throw failure("cannot move aside what is in " + root, e);
         } finally {
             closeQuietly(lockFile);
-        }
-    }
-
-    private void checkState() {
-        if (identity.state() == State.RESTORING) {
-            throw interrupted(root);
-        } else if (identity.state() == State.DIVERGED) {
-            throw divergence();
-        } else if (identity.state() == State.REMOVED && isLeftOut()) { // 0.5.0 has noted the removal over the takeover
-            identity = identity.with(State.LEFT_OUT, identity.origin());
-        } else if (identity.state() == State.REMOVED) {
-            throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
-                    + "; to bring the node back, move the data directory "
-                    + root + " away, and run:"
-                    + " bin/trivet member add");
-        }
-    }
-
-    private boolean isLeftOut() {
-        Formation formation = identity.formation();
-        Takeover takeover = formation == null ? null : formation.takeover();
-        return takeover != null && takeover.removed().contains(identity.instance());
-    }
-
-    /** Applies only to a folder that no node has run on yet; after that the members are those in the Raft log. */
-    private void checkOrigin(NodeConfig config) {
-        if (identity.state() == State.NEW && !Origin.fits(identity.origin(), config.members())) {
-            throw Reason.WRONG_RESTORE.because(
-                    "the data folder " + root + " was restored for other members, or other Raft addresses, than the"
-                            + " configuration lists; restore it again with this configuration and --move-aside");
         }
     }
 
@@ -425,17 +383,6 @@ public final class DataFolder implements AutoCloseable {
             update(changed);
         }
         return wasMember;
-    }
-
-    /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
-    public Refusal divergence() {
-        return Reason.DIVERGED.because(identity.nodeId()
-                + " has writes that the cluster has lost, as when another member's data directory is put"
-                + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
-                + " --data-dir " + root
-                + " (docs/backup.md, \"A node has writes that the cluster lacks\"). Then move that"
-                + " directory away, run bin/trivet member replace " + identity.nodeId()
-                + " --wait 0, and start the node");
     }
 
     /** @param what could not be done, as the first half of a sentence */

@@ -3,6 +3,7 @@ package io.trivet.server.folder;
 import io.trivet.statemachine.command.Member;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,5 +66,10 @@ public record Formation(
             name.append(plain ? String.valueOf(c) : String.format(Locale.ROOT, "_%02X", (int) c));
         }
         return name.toString();
+    }
+
+    /** The ids of the members, for people. */
+    public String names() {
+        return members.stream().map(Member::id).collect(Collectors.joining(", "));
     }
 }

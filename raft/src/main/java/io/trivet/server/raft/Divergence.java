@@ -2,6 +2,7 @@ package io.trivet.server.raft;
 
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.node.RaftEntry;
@@ -106,7 +107,7 @@ final class Divergence implements DivergenceCheck.Log {
         } catch (IOException e) { // it finds the same again after its next start
             LOG.error("cannot note in {} that the node has diverged: {}", folder.root(), Disk.reason(e));
         }
-        Refusal diverged = folder.divergence();
+        Refusal diverged = IdentityRules.diverged(folder.identity(), folder.root());
         fatal.halt(String.valueOf(diverged.getMessage()), diverged);
     }
 }

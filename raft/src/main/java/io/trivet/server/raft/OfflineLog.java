@@ -71,7 +71,7 @@ public final class OfflineLog {
      * @param committed the last entry that the node has applied
      * @throws IOException as {@link #replay}
      */
-    static void recover(Path raft, EntryId committed, Store store) throws IOException {
+    public static void recover(Path raft, EntryId committed, Store store) throws IOException {
         long before = store.appliedIndex();
         boolean isBehind = committed.index() > before;
         if (!isBehind && !(LostTime.isPossible(store) && SegmentedLog.exists(DataFiles.log(raft)))) {

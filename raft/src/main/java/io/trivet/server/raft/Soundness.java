@@ -1,25 +1,21 @@
 package io.trivet.server.raft;
 
-import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairHistory;
-import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.check.Scrubber;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.node.RaftLog;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
-import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
@@ -31,98 +27,65 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a running node from serving or voting with wrong data: opens the packages {@code check} and {@code repair}, and stops the node when
- * they prove that it has forgotten something, or differs from the others.
+ * they prove that it has lost writes, or differs from the others. Stateless.
  */
-final class Soundness implements AutoCloseable {
-    private final Scheduler scheduler;
-    private final DataFolder folder;
-    private final Store store;
-    private final RaftStorage storage;
-    private final PeerService peers;
-    private final MarkExchange marks;
-    private final ExecutorService threads;
-    private @Nullable ReplicaCheck check;
-
-    /** From now on the node exchanges marks. */
-    Soundness(
-            Scheduler scheduler,
-            DataFolder folder,
-            Store store,
-            RaftStorage storage,
-            PeerService peers,
-            MarkExchange marks) {
-        this.scheduler = scheduler;
-        this.folder = folder;
-        this.store = store;
-        this.storage = storage;
-        this.peers = peers;
-        this.marks = marks;
-        this.threads = scheduler.pool("trivet-donor", 2);
-        peers.answer(PeerRequest.Kind.MARKS, marks::answer);
-
-        storage.health().whenDamaged(folder.damage()::add);
-    }
+final class Soundness {
+    private Soundness() {}
 
     /**
      * Must be called before the node takes part in Raft.
      *
      * @param isolate has this node take no further part in Raft, and serve no linearizable read
      */
-    ReplicaCheck start(
+    static ReplicaCheck start(
+            LocalNode local,
+            Admission admitted,
             RaftContext context,
             RaftSnapshots snapshots,
             ClusterAdmin admin,
-            Runnable isolate,
-            FatalErrorHandler fatal,
-            Metrics metrics)
+            Runnable isolate)
             throws IOException {
+        DataFolder folder = local.folder();
+        Store store = admitted.store();
+        RaftStorage storage = admitted.storage();
+        MarkExchange marks = admitted.marks();
+        ExecutorService threads = local.scheduler().pool("trivet-donor", 2);
+        local.opened(threads::shutdown);
         folder.damage().track(storage.logFiles()::lastIndex);
         Consumer<Damage> stop = damage -> {
             isolate.run();
             Threads.execute(threads, () -> {
                 storage.health().damaged(damage);
                 folder.damage().add(damage); // other damage may have come first
-                fatal.halt(damage.detail() + "; start the node again, and it repairs itself", null);
+                local.fatal().halt(damage.detail() + "; start the node again, and it repairs itself", null);
             });
         };
         marks.start(
                 new Running(context, storage, store, context.node().log()),
                 detail -> stop.accept(Damage.of(Damage.Kind.FORGOTTEN, detail)));
         context.leadership().onFollowing((leader, term) -> marks.acknowledged(leader, term, 0));
+
         Scrubber scrubber = new Scrubber(folder, store, storage);
         Supplier<List<MemberView>> voters = () -> context.ask().join().members().stream()
                 .filter(view -> admin.hasVote(view.member()))
                 .toList();
-        ReplicaCheck started = new ReplicaCheck(
+        ReplicaCheck check = local.opened(new ReplicaCheck(
                 new ReplicaCheck.Replica(
-                        scheduler,
+                        local.scheduler(),
                         context.self(),
                         DataFiles.snapshots(folder.raft()),
                         storage.health(),
                         scrubber,
                         voters,
                         stop),
-                store);
-        check = started;
-        started.start();
-        Repair repair = lastRepair();
-        context.status().tell(started::state, repair);
-        RepairMetrics.register(metrics, scrubber, started, repair);
-        peers.donate(Donor.of(context, storage, snapshots, store, marks), threads);
-        return started;
-    }
-
-    private @Nullable Repair lastRepair() throws IOException {
+                store));
+        check.start();
         List<Repair> repairs = RepairHistory.read(folder.raft());
-        return repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
-    }
-
-    /** The only voter of a cluster elects itself while JRaft starts. */
-    record Starting(Position position, RaftStorage storage) implements MarkExchange.Self {
-        @Override
-        public boolean hasVoted() {
-            return storage.hasVoted();
-        }
+        Repair last = repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
+        context.status().tell(check::state, last);
+        RepairMetrics.register(local.metrics(), scrubber, check, last);
+        admitted.peers().donate(Donor.of(context, storage, snapshots, store, marks), threads);
+        return check;
     }
 
     private record Running(RaftContext context, RaftStorage storage, Store store, RaftLog log)
@@ -143,14 +106,5 @@ final class Soundness implements AutoCloseable {
         public @Nullable String leader() {
             return context.members().nodeId(context.raftState().leader());
         }
-    }
-
-    @Override
-    public void close() {
-        if (check != null) {
-            check.close();
-        }
-        marks.close();
-        threads.shutdown();
     }
 }

@@ -1,10 +1,14 @@
 /**
- * The replicated log. Only this package and those below it use JRaft.
+ * The replicated log. {@link io.trivet.server.raft.SelfRepair}, {@link io.trivet.server.raft.Admission} and
+ * {@link io.trivet.server.raft.RaftService} are phases of a node's start, and open the packages below:
  *
- * <p>{@link io.trivet.server.raft.RaftService} opens the packages below: {@code write}, {@code read}, {@code election}, {@code takeover},
- * {@code check} and {@code repair}, then
- * {@code membership}, {@code storage} and {@code peer}. Each of them knows only those after it. Nothing here knows
- * HTTP.
+ * <ol>
+ *   <li>{@code jraft}, the adapter,
+ *   <li>{@code write}, {@code read}, {@code election}, {@code takeover}, {@code check} and {@code repair},
+ *   <li>{@code membership}, {@code snapshot}, {@code storage}, {@code peer} and {@code node}.
+ * </ol>
+ *
+ * <p>Each of them knows only those after it. Nothing here knows HTTP.
  */
 @NullMarked
 package io.trivet.server.raft;

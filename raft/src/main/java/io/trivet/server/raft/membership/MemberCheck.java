@@ -1,12 +1,9 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity.State;
-import io.trivet.statemachine.command.Member;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,17 +29,8 @@ final class MemberCheck {
         }
     }
 
-    /**
-     * Compares the members in the configuration with the cluster's. The cluster's are the ones that count.
-     *
-     * @throws Refusal when the cluster knows this node at another address
-     */
-    static void checkLists(NodeConfig config, Members members, Path folder) {
-        Member known = members.current().member(config.nodeId());
-        // After a crash the store may still list the member that this one has replaced.
-        if (known != null && (known.instance().isEmpty() || known.instance().equals(members.instance()))) {
-            checkAddress(config, Members.addressed(known).raft(), members.list(), folder);
-        }
+    /** Warns if the configuration lists other members than the cluster, whose list counts. */
+    static void compareLists(NodeConfig config, Members members) {
         // Configurations need not list observers: there may be more than fit.
         List<NodeConfig.Member> there = members.list().stream()
                 .filter(member -> !members.isObserver(member.id())
@@ -55,33 +43,5 @@ final class MemberCheck {
                     "the configuration here and the cluster there list different members, and the cluster's count: {}",
                     lists);
         }
-    }
-
-    /**
-     * A member gets another address only when a majority replaces it. So a majority must still be where the cluster
-     * knows it.
-     */
-    private static void checkAddress(
-            NodeConfig config, NodeConfig.Address known, List<NodeConfig.Member> members, Path folder) {
-        NodeConfig.Member self = config.self();
-        if (known.equals(self.raft())) {
-            return;
-        }
-        String moved = "the configuration says that " + self.id() + " is at " + self.raft()
-                + ", but the cluster knows it at " + known + ": ";
-        long inPlace = members.stream()
-                .filter(member -> !member.id().equals(self.id()))
-                .filter(member -> config.members().stream()
-                        .anyMatch(listed -> listed.raft().equals(member.raft())))
-                .count();
-        throw Reason.OTHER_ADDRESS.because(
-                inPlace > members.size() / 2
-                        ? moved + "correct the configuration, or start with an empty data folder after: bin/trivet"
-                                + " member replace " + self.id() + " --raft " + self.raft() + " --http "
-                                + self.http()
-                        : moved
-                                + "where most addresses have changed the members cannot agree on new ones; bring the"
-                                + " old ones back, or save the data with bin/snapshot save FILE --data-dir "
-                                + folder + " and restore it on all nodes with bin/restore");
     }
 }

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
@@ -78,11 +79,11 @@ public final class MemberNetwork implements AutoCloseable {
     /**
      * Starts to listen to other members. JRaft's messages are refused until {@link #takePartInRaft}.
      *
-     * @throws IllegalStateException when the address is not available
+     * @throws Refusal when the address is not available
      */
     public void listen() {
         if (!server.init(null)) {
-            throw new IllegalStateException("it cannot listen on " + address);
+            throw Reason.ADDRESS.because("cannot listen on the raft address " + address);
         }
     }
 

@@ -2,6 +2,7 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.folder.DamageNote;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.log.DamagedLogException;
@@ -16,84 +17,141 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a look at a member's files shows, at each of its starts. It reads the log, and of the snapshot only what describes it.
+ * What a node's files say, at each of its starts. {@link #of} reads the log, and of the snapshot only what describes it. The rest is pure.
  *
- * @param position {@link Position#UNKNOWN} if a file does not tell
+ * @param corrupt the files that a checksum, or the lack of a file, shows to be wrong
+ * @param noted the damage that an earlier run has found
+ * @param snapshotIndex 0 without a snapshot
+ * @param log null when it is corrupt or lost
+ * @param term null when the vote is missing or corrupt
+ * @param applied the last index that the node is known to have applied
  */
-public record Inspection(List<Damage> found, Position position) {
-    /** @throws IOException when a file cannot be read for another reason than damage */
-    public static Inspection of(DataFolder folder) throws IOException {
-        List<Damage> found = new ArrayList<>();
-        String identity = folder.identityDamage();
-        if (identity != null) {
-            found.add(Damage.of(Kind.IDENTITY, identity));
-        }
-        long snapshot = Shortage.outlast(() -> snapshotIndex(DataFiles.snapshots(folder.raft()), found));
-        long last = Shortage.outlast(() -> lastIndex(folder, snapshot, found));
-        long term = term(folder.raft(), last > 0, found);
-        long applied = AppliedFile.read(folder.raft()).index();
-        long reached = folder.damage().read().lastIndex();
-        if (last >= 0 && applied > last) {
-            found.add(Damage.of(
-                    Kind.FORGOTTEN,
-                    "the raft log has lost entries: it ends at index " + last + ", but this node has applied index "
-                            + applied));
-        } else if (last >= 0 && reached > last && reached != Long.MAX_VALUE) {
-            found.add(Damage.of(
-                    Kind.FORGOTTEN,
-                    "the raft log has lost entries: it ends at index " + last + ", but it had reached index " + reached
-                            + " when its damage was found"));
-        }
-        return new Inspection(found, last < 0 || term < 0 ? Position.UNKNOWN : new Position(term, last));
+public record Inspection(
+        List<Damage> corrupt,
+        DamageNote.Content noted,
+        long snapshotIndex,
+        @Nullable Log log,
+        @Nullable Long term,
+        long applied) {
+    /** The indexes of a log. An empty one ends before it begins. */
+    public record Log(long first, long last) {}
+
+    /** All that is wrong with the data; first what was noted. */
+    public List<Damage> damages() {
+        return Stream.concat(noted.damages().stream(), found().stream()).toList();
     }
 
-    private static long snapshotIndex(Path snapshots, List<Damage> found) throws IOException {
+    /** What the files show now, alone or because they contradict each other. */
+    public List<Damage> found() {
+        List<Damage> found = new ArrayList<>(corrupt);
+        if (log == null) {
+            return found;
+        }
+        if (log.first() > snapshotIndex + 1) {
+            found.add(Damage.of(Kind.SNAPSHOT, "the snapshot before index " + log.first() + " is gone"));
+        }
+        long last = Math.max(log.last(), snapshotIndex);
+        if (term == null && last > 0 && !hasCorruptVote()) { // the vote is stored before any entry
+            found.add(Damage.of(Kind.VOTE, "raft/meta/raft_meta is gone; the node has forgotten its vote"));
+        }
+        String proof = proofOfLoss(last);
+        if (proof != null) {
+            found.add(Damage.of(
+                    Kind.FORGOTTEN, "the raft log has lost entries: it ends at index " + last + ", but " + proof));
+        }
+        return found;
+    }
+
+    /** Null when nothing shows that the log had a later entry. */
+    private @Nullable String proofOfLoss(long last) {
+        long reached = noted.lastIndex();
+        if (applied > last) {
+            return "this node has applied index " + applied;
+        }
+        return reached > last && reached != Long.MAX_VALUE
+                ? "it had reached index " + reached + " when its damage was found"
+                : null;
+    }
+
+    private boolean hasCorruptVote() {
+        return corrupt.stream().anyMatch(damage -> damage.kind() == Kind.VOTE);
+    }
+
+    /** {@link Position#UNKNOWN} if a file does not tell. */
+    public Position position() {
+        if (log == null) {
+            return Position.UNKNOWN;
+        }
+        long last = Math.max(log.last(), snapshotIndex);
+        if (term == null) {
+            return last == 0 && !hasCorruptVote() ? new Position(0, 0) : Position.UNKNOWN;
+        }
+        return new Position(term, last);
+    }
+
+    /** @throws IOException when a file cannot be read for another reason than damage. No node starts then */
+    public static Inspection of(DataFolder folder) throws IOException {
+        List<Damage> corrupt = new ArrayList<>();
+        String identity = folder.identityDamage();
+        if (identity != null) {
+            corrupt.add(Damage.of(Kind.IDENTITY, identity));
+        }
+        long snapshot = Shortage.outlast(() -> readSnapshot(DataFiles.snapshots(folder.raft()), corrupt));
+        Log log = Shortage.outlast(() -> readLog(folder, corrupt)).orElse(null);
+        Long term = readTerm(folder.raft(), corrupt);
+        return new Inspection(
+                corrupt,
+                folder.damage().read(),
+                snapshot,
+                log,
+                term,
+                AppliedFile.read(folder.raft()).index());
+    }
+
+    private static long readSnapshot(Path snapshots, List<Damage> corrupt) throws IOException {
+        long index = DataFiles.newestSnapshot(snapshots);
         try {
             StoredSnapshot.newestIn(snapshots);
         } catch (DamagedException e) {
-            found.add(Damage.of(Kind.SNAPSHOT, e.getMessage()));
+            corrupt.add(Damage.of(Kind.SNAPSHOT, e.getMessage()));
         }
-        return DataFiles.newestSnapshot(snapshots);
+        return index;
     }
 
-    /** Negative when the log is damaged. */
-    private static long lastIndex(DataFolder folder, long snapshot, List<Damage> found) throws IOException {
+    private static Optional<Log> readLog(DataFolder folder, List<Damage> corrupt) throws IOException {
         Path files = DataFiles.log(folder.raft());
         if (folder.hasLostLog()) {
-            found.add(Damage.of(Kind.LOG, "the raft log in " + files + " is gone"));
-            return -1;
+            corrupt.add(Damage.of(Kind.LOG, "the raft log in " + files + " is gone"));
+            return Optional.empty();
         } else if (!Disk.exists(files)) {
-            return snapshot;
+            return Optional.of(new Log(1, 0));
         }
         try (SegmentedLog log = SegmentedLog.forReading(files)) {
-            if (log.firstIndex() > snapshot + 1) {
-                found.add(Damage.of(Kind.SNAPSHOT, "the snapshot before index " + log.firstIndex() + " is gone"));
-            }
-            return Math.max(log.lastIndex(), snapshot);
+            return Optional.of(new Log(log.firstIndex(), log.lastIndex()));
         } catch (IOException e) {
             if (!(e instanceof DamagedLogException || Disk.isUnreadable(e))) {
                 throw e;
             }
-            found.add(Damage.of(Kind.LOG, "the raft log cannot be opened: " + Disk.reason(e)));
-            return -1;
+            corrupt.add(Damage.of(Kind.LOG, "the raft log cannot be opened: " + Disk.reason(e)));
+            return Optional.empty();
         }
     }
 
-    /** Negative when the vote is lost. It is stored before any entry. */
-    private static long term(Path raft, boolean hasEntries, List<Damage> found) throws IOException {
+    private static @Nullable Long readTerm(Path raft, List<Damage> corrupt) throws IOException {
         try {
             RaftMeta.Vote vote = RaftMeta.read(raft);
-            if (vote == null && hasEntries) {
-                throw new DamagedException("raft/meta/raft_meta is gone; the node has forgotten its vote", null);
-            } else if (vote != null && vote.damage() != null) {
-                found.add(Damage.of(Kind.VOTE, vote.damage()));
+            if (vote != null && vote.damage() != null) {
+                corrupt.add(Damage.of(Kind.VOTE, vote.damage()));
             }
-            return vote == null ? 0 : vote.term();
+            return vote == null ? null : vote.term();
         } catch (DamagedException e) {
-            found.add(Damage.of(Kind.VOTE, e.getMessage()));
-            return -1;
+            corrupt.add(Damage.of(Kind.VOTE, e.getMessage()));
+            return null;
         }
     }
 }

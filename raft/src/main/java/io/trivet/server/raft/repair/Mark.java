@@ -1,5 +1,7 @@
 package io.trivet.server.raft.repair;
 
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 
@@ -10,8 +12,8 @@ import io.trivet.statemachine.command.ByteWriter;
  * @param index its log has reached this index in that term. Only a leader of a later term can make it shorter
  * @param applied it has applied this index, so its log or its snapshot has that for good
  */
-record Mark(long term, long index, long applied) {
-    static final Mark NONE = new Mark(0, 0, 0);
+public record Mark(long term, long index, long applied) {
+    public static final Mark NONE = new Mark(0, 0, 0);
 
     /** What both together say. */
     Mark and(Mark other) {
@@ -22,6 +24,13 @@ record Mark(long term, long index, long applied) {
     /** Whether a node at this position has forgotten something. */
     boolean exceeds(Position node) {
         return applied > node.lastIndex() || term > node.term() || (term == node.term() && index > node.lastIndex());
+    }
+
+    /** The refusal of a node that is behind this mark, which a witness has. */
+    public Refusal lostBy(Position node, String witness) {
+        return Reason.LOST_WRITES.because("this node has forgotten what it acknowledged: it is at term " + node.term()
+                + " and index " + node.lastIndex() + ", but " + witness + " knows that it had reached term " + term
+                + " and index " + Math.max(index, applied));
     }
 
     void write(ByteWriter out) {

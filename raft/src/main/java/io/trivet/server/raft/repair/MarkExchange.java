@@ -6,7 +6,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
@@ -77,7 +77,7 @@ public final class MarkExchange implements AutoCloseable {
     private final Set<Address> heard = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean hasChanged = new AtomicBoolean(true);
-    private final CompletableFuture<String> forgotten = new CompletableFuture<>();
+    private final CompletableFuture<Refusal> forgotten = new CompletableFuture<>();
     private volatile Self self;
 
     /** @param starting this node until {@link #start} */
@@ -112,7 +112,7 @@ public final class MarkExchange implements AutoCloseable {
                 Responses.until(others(), Deadline.after(TIMEOUT, scheduler), this::exchange, leads -> leads),
                 START_PATIENCE);
         if (forgotten.isDone()) {
-            throw Reason.LOST_WRITES.because(forgotten.join());
+            throw forgotten.join();
         }
     }
 
@@ -127,7 +127,7 @@ public final class MarkExchange implements AutoCloseable {
     /** @param stop receives what this node has forgotten, on any thread; must not block */
     public void start(Self running, Consumer<String> stop) {
         self = running;
-        forgotten.thenAccept(stop);
+        forgotten.thenAccept(proof -> stop.accept(String.valueOf(proof.getMessage())));
         schedule();
     }
 
@@ -272,11 +272,7 @@ public final class MarkExchange implements AutoCloseable {
         Self now = self;
         Position position = now.position();
         if (mark.exceeds(position) && !now.hasVoted()) {
-            forgotten.complete(
-                    "this node has forgotten what it acknowledged: it is at term " + position.term() + " and index "
-                            + position.lastIndex() + ", but " + witness + " knows that it had reached term "
-                            + mark.term() + " and index "
-                            + Math.max(mark.index(), mark.applied()));
+            forgotten.complete(mark.lostBy(position, witness));
         }
     }
 

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -137,7 +138,8 @@ final class Coordinator {
 
     private FailureException overtaken() {
         return folder.identity().state() == State.LEFT_OUT
-                ? TakeoverRefusal.LEFT_OUT.because(Succession.leftOut(folder))
+                ? TakeoverRefusal.LEFT_OUT.because(String.valueOf(
+                        IdentityRules.leftOut(folder.identity(), folder.root()).getMessage()))
                 : TakeoverRefusal.NOT_SETTLED.because("the members have found a leader or another takeover meanwhile");
     }
 }

@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -21,7 +22,6 @@ import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -40,18 +40,14 @@ public final class LogFork {
      * Does nothing unless the data folder has noted a takeover.
      *
      * @throws Refusal when the node is left out
-     * @throws UncheckedIOException when the disk fails
+     *
      */
-    public static void complete(DataFolder folder, Store store) {
+    public static void complete(DataFolder folder, Store store) throws IOException {
         NodeIdentity self = folder.identity();
         if (self.state() == State.TAKING_OVER) {
-            try {
-                folder.update(self.with(prepare(folder, store) ? State.MEMBER : State.LEFT_OUT, self.origin()));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            folder.update(self.with(prepare(folder, store) ? State.MEMBER : State.LEFT_OUT, self.origin()));
         }
-        Succession.requireIncluded(folder);
+        IdentityRules.requireIncluded(folder.identity(), folder.root());
     }
 
     /** Returns whether the node can go on with its data. */

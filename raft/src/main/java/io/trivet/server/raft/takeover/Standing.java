@@ -3,9 +3,9 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
@@ -52,11 +52,6 @@ public final class Standing {
         this.witnesses = witnesses;
     }
 
-    /** @throws Refusal when the data directory has noted that a takeover left it out */
-    public static void requireIncluded(DataFolder folder) {
-        Succession.requireIncluded(folder);
-    }
-
     /**
      * Asks the others. Blocks for seconds while one is silent.
      *
@@ -92,7 +87,7 @@ public final class Standing {
                 .join();
         if (isProved) {
             folder.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
-            throw Reason.REMOVED.because(self.nodeId() + " was removed from the cluster");
+            throw IdentityRules.removed(self);
         }
     }
 
@@ -110,7 +105,7 @@ public final class Standing {
     public boolean hasMissedTakeover() {
         NodeIdentity self = folder.identity();
         if (successor != null && !successor.hasFounder(self.instance())) {
-            throw Reason.REMOVED.because(Succession.leftOut(self.admitted(successor), folder.root()));
+            throw IdentityRules.leftOut(self.admitted(successor), folder.root());
         }
         return successor != null;
     }

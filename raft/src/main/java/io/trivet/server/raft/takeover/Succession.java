@@ -1,6 +1,5 @@
 package io.trivet.server.raft.takeover;
 
-import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
@@ -11,12 +10,10 @@ import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +88,7 @@ final class Succession {
             LOG.warn(
                     "takeover: {} go on without {}, with the data of {}, which was up to date {} s before; the old cluster"
                             + " has the same up to revision {}",
-                    names(successor),
+                    successor.names(),
                     String.join(", ", takeover.lost()),
                     takeover.source(),
                     takeover.age().toSeconds(),
@@ -110,37 +107,5 @@ final class Succession {
                         .map(Members::raft)
                         .toList(),
                 self);
-    }
-
-    /** @throws Refusal that says what to do, when a takeover has left this node out */
-    static void requireIncluded(DataFolder folder) {
-        if (folder.identity().state() == State.LEFT_OUT) {
-            throw Reason.REMOVED.because(leftOut(folder));
-        }
-    }
-
-    /** Why a node that was left out ends, and what to do. */
-    static String leftOut(DataFolder folder) {
-        return leftOut(folder.identity(), folder.root());
-    }
-
-    /** @param self has the formation that has left it out */
-    static String leftOut(NodeIdentity self, Path root) {
-        Formation successor = Objects.requireNonNull(self.formation());
-        Takeover takeover = Objects.requireNonNull(successor.takeover());
-        return self.nodeId() + " is no member any more: since the takeover of " + takeover.time() + ", the cluster "
-                + self.clusterId() + " consists of " + names(successor)
-                + ". Its data folder may have writes after revision "
-                + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
-                + root
-                + " (docs/takeover.md, \"What only the old site has\"). To bring the node back, first list the"
-                + " new members in its configuration, then move that folder away, and run bin/trivet member "
-                + (successor.hasFounder(self.instance())
-                        ? "replace " + self.nodeId()
-                        : "add " + self.nodeId() + " --raft HOST:PORT --http HOST:PORT");
-    }
-
-    private static String names(Formation formation) {
-        return formation.members().stream().map(Member::id).collect(Collectors.joining(", "));
     }
 }

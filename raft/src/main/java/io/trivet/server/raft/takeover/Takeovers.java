@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.membership.Members;
@@ -38,16 +39,21 @@ public final class Takeovers implements AutoCloseable {
     /** Reads the log, and writes the data folder's identity. */
     private final TimerThread disk;
 
-    private volatile @Nullable OwnLog log;
-    private volatile Supplier<String> restartCheck = () -> "";
+    private final OwnLog log;
+    private final Supplier<String> restartCheck;
 
+    /** @param restartCheck says why this node could not restart now, and is empty when it could; asked before a takeover is decided */
     public Takeovers(
             Scheduler scheduler,
             NodeConfig config,
             DataFolder folder,
             Members members,
             PeerTransport transport,
+            OwnLog log,
+            Supplier<String> restartCheck,
             FatalErrorHandler fatal) {
+        this.log = log;
+        this.restartCheck = restartCheck;
         this.folder = folder;
         this.members = members;
         this.fatal = fatal;
@@ -56,8 +62,7 @@ public final class Takeovers implements AutoCloseable {
         TakeoverCalls calls =
                 new TakeoverCalls(scheduler, transport::ask, config.self().raft(), this::answer);
         succession = new Succession(folder, calls, disk, fatal);
-        coordinator = new Coordinator(
-                scheduler, folder, members, () -> Objects.requireNonNull(log).members(), calls, succession);
+        coordinator = new Coordinator(scheduler, folder, members, log::members, calls, succession);
         monitor = new SuccessorMonitor(scheduler, config.nodeId(), members, transport, calls, succession);
     }
 
@@ -68,21 +73,19 @@ public final class Takeovers implements AutoCloseable {
      * @param leaveRaft has this node take no further part in its Raft group; runs as soon as a successor is noted
      * @throws Refusal when a takeover has left this node out
      */
-    public void start(OwnLog ownLog, Runnable leaveRaft) {
-        log = ownLog;
-        monitor.askAll(ownLog.loggedMembers()).join();
-        Succession.requireIncluded(folder);
+    public void start(Runnable leaveRaft) {
+        monitor.askAll(log.loggedMembers()).join();
+        IdentityRules.requireIncluded(folder.identity(), folder.root());
         succession.noted().thenRun(leaveRaft);
-        succession.whenDone(State.LEFT_OUT, () -> fatal.removed(Succession.leftOut(folder)));
-        disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(ownLog.members(), ownLog.hasLeader()));
+        succession.whenDone(
+                State.LEFT_OUT,
+                () -> fatal.removed(String.valueOf(
+                        IdentityRules.leftOut(folder.identity(), folder.root()).getMessage())));
+        disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(log.members(), log.hasLeader()));
     }
 
-    /**
-     * @param check says why this node could not restart now, and is empty when it could; asked before a takeover is decided
-     * @param restart runs when this node has noted a takeover in which it goes on; must not block
-     */
-    public void restartBy(Supplier<String> check, Runnable restart) {
-        restartCheck = check;
+    /** @param restart runs when this node has noted a takeover in which it goes on; must not block */
+    public void restartBy(Runnable restart) {
         succession.whenDone(State.TAKING_OVER, restart);
     }
 
@@ -119,36 +122,36 @@ public final class Takeovers implements AutoCloseable {
         return new Presence(identity, false, List.of()).encode();
     }
 
-    /** The answer to a request of a takeover, after {@link #start}. */
+    /** The answer to a request of a takeover. */
     public CompletableFuture<PeerResponse> answer(Kind kind, byte[] body) {
-        OwnLog own = Objects.requireNonNull(log);
+
         CompletableFuture<byte[]> answer = switch (kind) {
             case REPORT_LOG ->
                 Tasks.on(
                         disk,
-                        () -> own.report(TakeoverCalls.token(body), restartCheck.get())
+                        () -> log.report(TakeoverCalls.token(body), restartCheck.get())
                                 .encode());
             case TAKE_OVER ->
                 Tasks.on(disk, () -> NodeIdentity.decode(body))
-                        .thenCompose(bearer -> follow(bearer, own))
-                        .thenApply(done -> presence(own));
-            default -> CompletableFuture.completedFuture(presence(own));
+                        .thenCompose(bearer -> follow(bearer))
+                        .thenApply(done -> presence());
+            default -> CompletableFuture.completedFuture(presence());
         };
         return answer.thenApply(PeerResponse::ok);
     }
 
     /** The source decides nothing if it has found a leader since the survey. A removed node has no say. */
-    private CompletableFuture<Void> follow(NodeIdentity bearer, OwnLog own) {
+    private CompletableFuture<Void> follow(NodeIdentity bearer) {
         Formation planned = Objects.requireNonNull(bearer.formation());
         boolean isRemoved = members.current().removed().contains(bearer.instance());
-        return isRemoved || (planned.hasSource(folder.identity().nodeId()) && own.hasLeader())
+        return isRemoved || (planned.hasSource(folder.identity().nodeId()) && log.hasLeader())
                 ? CompletableFuture.completedFuture(null)
                 : succession.follow(planned);
     }
 
-    private byte[] presence(OwnLog own) {
+    private byte[] presence() {
         return new Presence(
-                        folder.identity(), own.hasLeader(), members.current().removed())
+                        folder.identity(), log.hasLeader(), members.current().removed())
                 .encode();
     }
 

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,6 +74,27 @@ class MemberNetworkTest {
                             .build());
         } finally {
             clients.close();
+        }
+    }
+
+    @Test
+    void when_theGuardsAreNotInstalled_then_noMemberIsAskedForItsVote() throws Exception {
+        Address trusted = new Address("127.0.0.1", 1);
+        try (IoThreads clients = IoThreads.start("test-clients", 1);
+                MemberNetwork network = new MemberNetwork(
+                        SystemScheduler.INSTANCE,
+                        ConfigLoader.load(null, List.of()),
+                        clients,
+                        null,
+                        request -> new CompletableFuture<>())) {
+            assertFalse(network.mayAskForVote(trusted));
+            network.takePartInRaft(
+                    never -> {},
+                    new NoLeader(),
+                    new RaftGuards(any -> true, any -> true, any -> true, any -> true, trusted::equals, term -> false),
+                    0);
+            assertTrue(network.mayAskForVote(trusted));
+            assertFalse(network.mayAskForVote(new Address("127.0.0.1", 2)));
         }
     }
 

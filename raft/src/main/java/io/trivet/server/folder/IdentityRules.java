@@ -1,0 +1,98 @@
+package io.trivet.server.folder;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.NodeIdentity.State;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/** Decides from {@code node.json} whether a node may start: the first phase of a start. Pure functions, which throw a {@link Refusal}. */
+public final class IdentityRules {
+    private IdentityRules() {}
+
+    public static void requireOwner(NodeIdentity found, NodeIdentity expected, Path root) {
+        String belongs = "the data folder " + root + " belongs to ";
+        if (!found.clusterId().equals(expected.clusterId())) {
+            throw Reason.OTHER_NODE.because(belongs + "cluster " + found.clusterId() + ", not " + expected.clusterId());
+        } else if (!found.nodeId().equals(expected.nodeId())) {
+            throw Reason.OTHER_NODE.because(belongs + "node " + found.nodeId() + ", not " + expected.nodeId());
+        }
+    }
+
+    /**
+     * Returns the identity with which the node goes on.
+     *
+     * @param configured the members; they count only until the node has run, and afterwards those in the log do
+     */
+    public static NodeIdentity requireUsable(NodeIdentity identity, List<NodeConfig.Member> configured, Path root) {
+        State state = identity.state();
+        if (state == State.RESTORING) {
+            throw interrupted(root);
+        } else if (state == State.NEW && !Origin.fits(identity.origin(), configured)) {
+            throw Reason.WRONG_RESTORE.because(
+                    "the data folder " + root + " was restored for other members, or other Raft addresses, than the"
+                            + " configuration lists; restore it again with this configuration and --move-aside");
+        } else if (state == State.DIVERGED) {
+            throw diverged(identity, root);
+        } else if (state == State.REMOVED && isLeftOut(identity)) { // 0.5.0 has noted the removal over the takeover
+            return identity.with(State.LEFT_OUT, identity.origin());
+        } else if (state == State.REMOVED) {
+            throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
+                    + "; to bring the node back, move the data directory " + root
+                    + " away, and run: bin/trivet member add");
+        }
+        return identity;
+    }
+
+    private static boolean isLeftOut(NodeIdentity identity) {
+        Formation formation = identity.formation();
+        Takeover takeover = formation == null ? null : formation.takeover();
+        return takeover != null && takeover.removed().contains(identity.instance());
+    }
+
+    /** Asked again whenever the node may have learned of a takeover. */
+    public static void requireIncluded(NodeIdentity identity, Path root) {
+        if (identity.state() == State.LEFT_OUT) {
+            throw leftOut(identity, root);
+        }
+    }
+
+    public static Refusal removed(NodeIdentity identity) {
+        return Reason.REMOVED.because(identity.nodeId() + " was removed from the cluster");
+    }
+
+    static Refusal interrupted(Path root) {
+        return Reason.WRONG_RESTORE.because(
+                "the restore into the data folder " + root + " was interrupted; run bin/restore again");
+    }
+
+    /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
+    public static Refusal diverged(NodeIdentity identity, Path root) {
+        return Reason.DIVERGED.because(identity.nodeId()
+                + " has writes that the cluster has lost, as when another member's data directory is put"
+                + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
+                + " --data-dir " + root
+                + " (docs/backup.md, \"A node has writes that the cluster lacks\"). Then move that"
+                + " directory away, run bin/trivet member replace " + identity.nodeId()
+                + " --wait 0, and start the node");
+    }
+
+    /** @param self has the formation that has left it out */
+    public static Refusal leftOut(NodeIdentity self, Path root) {
+        Formation successor = Objects.requireNonNull(self.formation());
+        Takeover takeover = Objects.requireNonNull(successor.takeover());
+        return Reason.REMOVED.because(self.nodeId() + " is no member any more: since the takeover of " + takeover.time()
+                + ", the cluster "
+                + self.clusterId() + " consists of " + successor.names()
+                + ". Its data folder may have writes after revision "
+                + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
+                + root
+                + " (docs/takeover.md, \"What only the old site has\"). To bring the node back, first list the"
+                + " new members in its configuration, then move that folder away, and run bin/trivet member "
+                + (successor.hasFounder(self.instance())
+                        ? "replace " + self.nodeId()
+                        : "add " + self.nodeId() + " --raft HOST:PORT --http HOST:PORT"));
+    }
+}

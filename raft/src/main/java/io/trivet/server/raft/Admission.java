@@ -1,0 +1,75 @@
+package io.trivet.server.raft;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.peer.MemberNetwork;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.repair.MarkExchange;
+import io.trivet.server.raft.repair.Position;
+import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.statemachine.Store;
+import java.io.IOException;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * A node that is part of a cluster, and of which no member knows that it has lost writes: the result of the fourth phase of its start. It
+ * listens to the other members, and refuses all messages of Raft.
+ */
+public record Admission(
+        Store store,
+        RaftStorage storage,
+        PeerService peers,
+        MemberNetwork network,
+        Members members,
+        MarkExchange marks) {
+    /** The only voter of a cluster elects itself while JRaft starts. */
+    private record Starting(Position position, RaftStorage storage) implements MarkExchange.Self {
+        @Override
+        public boolean hasVoted() {
+            return storage.hasVoted();
+        }
+    }
+
+    /**
+     * Joins or forms a cluster unless the node has one, which may take for ever. Then asks the members for its acknowledged position.
+     *
+     * @throws Refusal as {@link JoinRules} and {@link MarkExchange} decide
+     */
+    public static Admission await(LocalNode local, Store store, Position position)
+            throws IOException, InterruptedException {
+        Scheduler scheduler = local.scheduler();
+        NodeConfig config = local.config();
+        DataFolder folder = local.folder();
+        PeerService peers = new PeerService(config, folder);
+        MemberNetwork network = local.opened(local.network(peers));
+        network.listen();
+        ExecutorService names = scheduler.pool("trivet-names", 1);
+        names.execute(new ReachableCheck(config));
+        names.shutdown();
+
+        Members members = ClusterJoin.join(scheduler, config, folder, store, network.transport(), local.waiting());
+        String group = members.formation().groupId(config.clusterId());
+        network.transport().admitted(group);
+        peers.admitted(group);
+
+        DiskHealth health = new DiskHealth(scheduler);
+        health.whenDamaged(folder.damage()::add);
+        RaftStorage storage = local.opened(
+                new RaftStorage(scheduler, config.limits(), folder.raft(), store, health, local.metrics()));
+        MarkExchange marks = local.opened(new MarkExchange(
+                scheduler,
+                config,
+                folder.raft(),
+                members,
+                store,
+                network.transport(),
+                new Starting(position, storage)));
+        peers.answer(PeerRequest.Kind.MARKS, marks::answer);
+        marks.requireNothingForgotten();
+        return new Admission(store, storage, peers, network, members, marks);
+    }
+}

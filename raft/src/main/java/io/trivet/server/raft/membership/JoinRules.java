@@ -1,0 +1,251 @@
+package io.trivet.server.raft.membership;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Responses;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how a node becomes part of a cluster, before it exchanges any Raft message: the fourth phase of a start.
+ *
+ * <ul>
+ *   <li>If all members in the configuration are new and started with the same data, they form the cluster. The one with
+ *       the smallest id decides, and the others follow it.
+ *   <li>If there is a cluster and this node was added to it, the node joins.
+ *   <li>If the cluster knows this node with another data folder, the node has lost its disk. It may have voted and
+ *       acknowledged entries that it no longer knows (Ongaro's dissertation, 3.8, requires both to be persistent), so
+ *       it is refused.
+ * </ul>
+ *
+ * <p>Pure functions, which throw a {@link Refusal}.
+ *
+ * @param root the data directory, for messages
+ */
+public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
+    /**
+     * What the node does next.
+     *
+     * @param formation the cluster that it is part of now; null while it has to ask again
+     * @param accepters the members that it asks to accept it
+     * @param doing as words that follow its name; empty when there is nothing to say
+     */
+    public record Step(@Nullable Formation formation, List<Address> accepters, String doing) {
+        static Step waiting(String doing) {
+            return new Step(null, List.of(), doing);
+        }
+    }
+
+    /**
+     * @param others the introductions of the other members in the configuration
+     * @param freshId for the formation, if this node forms the cluster
+     */
+    public Step next(Responses<NodeConfig.Member, Introduction> others, String freshId) {
+        return others.received().entrySet().stream()
+                .filter(other -> other.getValue().isMember())
+                .min(Comparator.comparing(other -> !other.getValue().confirmed()))
+                .map(member -> join(member.getKey(), member.getValue()))
+                .orElseGet(() -> form(others, freshId));
+    }
+
+    // ------------------------------------------------------------------ joining a cluster
+
+    private Step join(NodeConfig.Member source, Introduction introduction) {
+        Formation formation = introduction.identity().formation();
+        if (formation == null) {
+            return Step.waiting("waits for " + source.id());
+        }
+        Member known = introduction.member(self.nodeId());
+        if (introduction.hasRemoved(self.instance())) {
+            throw IdentityRules.removed(self);
+        } else if (introduction.level() > Level.NEWEST) {
+            throw Reason.OTHER_FORMAT.because("the cluster of " + source.id() + " has level " + introduction.level()
+                    + ", this build understands up to " + Level.NEWEST + ": upgrade this node");
+        } else if (isThis(known) || formation.members().stream().anyMatch(this::isThis)) {
+            return new Step(formation, List.of(), "");
+        } else if (!self.origin().equals(NodeIdentity.EMPTY)) {
+            throw Reason.WRONG_RESTORE.because(source.id() + " is part of a running cluster " + config.clusterId()
+                    + ", but this node was restored from a backup: stop all nodes and restore all of them from the same"
+                    + " file, or start this one with an empty data folder");
+        } else if (known == null) {
+            return Step.waiting("waits to be added: the cluster of " + source.id() + " has no member " + self.nodeId()
+                    + "; add it with this command, and with --observer if it is not to vote: bin/trivet member add "
+                    + self.nodeId() + " --raft " + config.self().raft() + " --http "
+                    + config.self().http() + endpoint(source));
+        } else if (!known.instance().isEmpty()) {
+            return Step.waiting(lostItsDisk(source, introduction));
+        } else if (introduction.membership().index() > 0
+                && !Members.raft(known).equals(config.self().raft())) {
+            return Step.waiting(isElsewhere(known, introduction));
+        }
+        Stream<Address> listed = introduction.membership().members().stream()
+                .filter(member -> !member.id().equals(self.nodeId()))
+                .map(Members::raft);
+        return new Step(
+                null, Stream.concat(Stream.of(source.raft()), listed).toList(), "joins the cluster of " + source.id());
+    }
+
+    /**
+     * Whether a member is this node, with this data folder. When a cluster has just been formed, only its formation has
+     * the data folders of its members.
+     */
+    private boolean isThis(@Nullable Member member) {
+        return member != null
+                && member.id().equals(self.nodeId())
+                && member.instance().equals(self.instance());
+    }
+
+    private String lostItsDisk(NodeConfig.Member source, Introduction introduction) {
+        String remedy =
+                "data_dir is right, its disk was lost, or its folder was removed, and what it has acknowledged with it. Replace it:"
+                        + " bin/trivet member replace " + config.nodeId() + endpoint(source)
+                        + " --wait 0, and start the node";
+        if (introduction.confirmed()) {
+            throw Reason.LOST_DIRECTORY.because("the data folder " + root + " is empty, but " + source.id()
+                    + " says that " + config.nodeId() + " is a member that has data: if " + remedy);
+        }
+        return "waits for a quorum: " + source.id()
+                + " knows it as a member that has data, but cannot tell whether that" + " is still so. If " + remedy;
+    }
+
+    /** For the tools; a cluster uses TLS for its clients on all nodes alike. */
+    private String endpoint(NodeConfig.Member source) {
+        return " --endpoint " + (config.http().tls() == null ? "http://" : "https://") + source.http();
+    }
+
+    private String isElsewhere(Member known, Introduction introduction) {
+        String differs = known.id() + " was added at " + known.raft() + ", but its configuration says that it is at "
+                + config.self().raft() + ": correct the configuration, or run: bin/trivet member replace " + known.id()
+                + " --raft " + config.self().raft() + " --http " + config.self().http();
+        if (introduction.confirmed()) {
+            throw Reason.OTHER_ADDRESS.because(differs);
+        }
+        return "waits for a quorum: " + differs;
+    }
+
+    // ------------------------------------------------------------------ forming a cluster
+
+    private Step form(Responses<NodeConfig.Member, Introduction> others, String freshId) {
+        for (Map.Entry<NodeConfig.Member, Introduction> other :
+                others.received().entrySet()) {
+            String differs = difference(other.getKey(), other.getValue());
+            if (!differs.isEmpty()) {
+                return Step.waiting(differs);
+            }
+        }
+        List<Member> members = new ArrayList<>();
+        for (NodeConfig.Member member : config.members()) {
+            Introduction other = others.received().get(member);
+            if (other == null && !member.id().equals(self.nodeId())) {
+                return Step.waiting("waits for " + names(others.failures().keySet())
+                        + ": a cluster is formed by all its members together; "
+                        + String.join("; ", others.failures().values()));
+            }
+            members.add(Members.unjoined(member).joined((other == null ? self : other.identity()).instance()));
+        }
+        String first =
+                members.stream().map(Member::id).min(Comparator.naturalOrder()).orElseThrow();
+        if (!first.equals(self.nodeId())) {
+            return Step.waiting("waits for " + first + " to form the cluster");
+        }
+        String with = others.received().isEmpty()
+                ? ""
+                : " with " + names(others.received().keySet());
+        return new Step(new Formation(freshId, members), List.of(), "forms the cluster " + config.clusterId() + with);
+    }
+
+    private static String names(Collection<NodeConfig.Member> members) {
+        return members.stream().map(NodeConfig.Member::id).collect(Collectors.joining(" and "));
+    }
+
+    /** Why this node cannot form a cluster with another new node; empty when it can. */
+    private String difference(NodeConfig.Member member, Introduction introduction) {
+        NodeIdentity other = introduction.identity();
+        if (!other.nodeId().equals(member.id())) {
+            return "waits for " + member.id() + ": at " + member.raft() + " there is " + other.nodeId();
+        } else if (!other.origin().equals(self.origin())) {
+            return otherOrigin(member, self, other);
+        }
+        String lists = Differences.between(
+                config.members(),
+                introduction.membership().members().stream()
+                        .map(Members::addressed)
+                        .toList());
+        return lists.isEmpty()
+                ? ""
+                : "waits for the same configuration everywhere: the file of " + member.id()
+                        + " lists other members, or other addresses, than this node's: " + lists;
+    }
+
+    private static String otherOrigin(NodeConfig.Member member, NodeIdentity self, NodeIdentity other) {
+        if (other.origin().equals(NodeIdentity.EMPTY)) {
+            return "waits for " + member.id()
+                    + ", whose data folder is empty while this node was restored from a backup:"
+                    + " restore it from the same file";
+        } else if (self.origin().equals(NodeIdentity.EMPTY)) {
+            throw Reason.WRONG_RESTORE.because("this node is empty, but " + member.id()
+                    + " was restored from a backup: restore this one from the same file");
+        }
+        throw Reason.WRONG_RESTORE.because(
+                "this node and " + member.id() + " were restored from different backups, or for"
+                        + " different members, " + self.origin() + " and " + other.origin()
+                        + ": restore all from the same file with the same members");
+    }
+
+    // ------------------------------------------------------------------ being a member
+
+    /** @param members as this node's store has them */
+    public void requireMember(Membership members) {
+        Member known = members.member(self.nodeId());
+        if (members.removed().contains(self.instance())) {
+            throw IdentityRules.removed(self);
+        } else if (known != null
+                && (known.instance().isEmpty() || isThis(known))) { // a crash may leave the member that it has replaced
+            requireAddress(
+                    Members.raft(known),
+                    members.members().stream().map(Members::addressed).toList());
+        }
+    }
+
+    /**
+     * A member gets another address only when a majority replaces it. So a majority must still be where the cluster
+     * knows it.
+     */
+    private void requireAddress(NodeConfig.Address known, List<NodeConfig.Member> members) {
+        NodeConfig.Member own = config.self();
+        if (known.equals(own.raft())) {
+            return;
+        }
+        String moved = "the configuration says that " + own.id() + " is at " + own.raft()
+                + ", but the cluster knows it at " + known + ": ";
+        long inPlace = members.stream()
+                .filter(member -> !member.id().equals(own.id()))
+                .filter(member -> config.members().stream()
+                        .anyMatch(listed -> listed.raft().equals(member.raft())))
+                .count();
+        throw Reason.OTHER_ADDRESS.because(
+                inPlace > members.size() / 2
+                        ? moved + "correct the configuration, or start with an empty data folder after: bin/trivet"
+                                + " member replace " + own.id() + " --raft " + own.raft() + " --http "
+                                + own.http()
+                        : moved
+                                + "where most addresses have changed the members cannot agree on new ones; bring the"
+                                + " old ones back, or save the data with bin/snapshot save FILE --data-dir "
+                                + root + " and restore it on all nodes with bin/restore");
+    }
+}

@@ -1,0 +1,94 @@
+package io.trivet.server.raft.repair;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.Repair;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Decides what a node does about damage: the second phase of a start. Pure functions. {@link RepairPlan} decides what a repair must copy.
+ *
+ * @param root the data directory, for messages
+ * @param isAlone whether the node knows no other member
+ */
+public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Path root, boolean isAlone) {
+    public enum Decision {
+        /** Nothing is wrong, or the node is no member yet. */
+        GO_ON,
+        /** Repairs are off. Checksums keep the node from using the corrupt file. */
+        GO_ON_UNREPAIRED,
+        REPAIR
+    }
+
+    /**
+     * @param history the node's earlier repairs. One counts also if the clock was set back since
+     * @throws Refusal when the node must stay down
+     */
+    public Decision decide(List<Damage> damages, List<Repair> history, Instant now) {
+        if (identity.formation() != null) {
+            damages.stream().filter(damage -> !damage.kind().isOfFile()).forEach(this::requireRepairable);
+        }
+        if (damages.isEmpty() || identity.state() != NodeIdentity.State.MEMBER) {
+            return Decision.GO_ON;
+        } else if (!settings.repairs()) {
+            return Decision.GO_ON_UNREPAIRED;
+        }
+        long recent = history.stream()
+                .filter(repair -> Duration.between(repair.repaired(), now).abs().toDays() == 0)
+                .count();
+        if (recent >= settings.maxRepairsPerDay()) {
+            throw Reason.NOT_REPAIRED.because(damages.get(0).detail() + ". " + identity.nodeId()
+                    + " stays down, as it has repaired itself " + recent
+                    + " times within 24 hours (storage.max_repairs_per_day): its disk is bad, or its memory. Check both. Then "
+                    + replacement());
+        }
+        return Decision.REPAIR;
+    }
+
+    /** No checksum shows such damage, so the node would pass for intact. A refused start leaves the proof as it is, for the next one. */
+    private void requireRepairable(Damage damage) {
+        if (isAlone) {
+            throw Reason.NOT_REPAIRED.because(damage.detail() + ". " + identity.nodeId()
+                    + " cannot repair itself without another member, and stays down. To go on, " + salvage());
+        } else if (identity.state() == NodeIdentity.State.TAKING_OVER) {
+            throw notDuringTakeover(damage);
+        } else if (!settings.repairs()) {
+            throw Reason.NOT_REPAIRED.because(repairIsOff(damage));
+        }
+    }
+
+    public Refusal notDuringTakeover(Damage damage) {
+        return Reason.NOT_REPAIRED.because(damage.detail() + ". " + identity.nodeId()
+                + " cannot repair itself in the middle of a takeover" + advice());
+    }
+
+    public String repairIsOff(Damage damage) {
+        return damage.detail() + ". storage.repair is off: turn it on, or " + replacement();
+    }
+
+    public String advice() {
+        return ". Start all members. If the others have a leader, you may instead stop this node, " + replacement()
+                + ". If they cannot have one, stop this node and run bin/trivet takeover on another."
+                + " If no other is intact, stop all nodes, " + salvage();
+    }
+
+    /** No file tells how many revisions were lost, so a restore cannot check its default against them. */
+    public String salvage() {
+        return "save what is left with bin/trivet snapshot save FILE --salvage --data-dir " + root
+                + ", and restore that or a newer backup, as the node's user: bin/trivet restore FILE --config CONFIG"
+                + " --move-aside --bump-revision 1000000000 (docs/repair.md)";
+    }
+
+    private String replacement() {
+        return isAlone
+                ? salvage()
+                : "move " + root + " away, run bin/trivet member replace " + identity.nodeId()
+                        + " --wait 0 --endpoint ANOTHER_MEMBER, and start the node";
+    }
+}

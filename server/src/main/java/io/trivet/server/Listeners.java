@@ -1,0 +1,128 @@
+package io.trivet.server;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.http.HttpServer;
+import io.trivet.server.http.audit.AuditLog;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.tls.TlsException;
+import io.trivet.server.transport.IoThreads;
+import io.trivet.server.transport.TlsConnections;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/** What listens to clients from the first phase of a start on. Until the node serves, it responds with what the node is waiting for. */
+final class Listeners {
+    private static final int MAX_SCRAPES = 4;
+
+    private final Scheduler scheduler;
+    private final NodeConfig config;
+    private final Parts parts;
+
+    final long startedAt;
+    final Metrics metrics;
+    final ExecutorService workers;
+    final @Nullable TlsConnections raftTls;
+    final IoThreads clients;
+    final HttpServer http;
+
+    /** @throws Refusal when a certificate cannot be used, or an address is not available, that for members included */
+    Listeners(Scheduler scheduler, NodeConfig config, Parts parts) {
+        this.scheduler = scheduler;
+        this.config = config;
+        this.parts = parts;
+        startedAt = scheduler.nanoTime();
+        metrics = parts.add(new Metrics());
+        metrics.addProcess(Version.current());
+        workers = scheduler.pool("trivet-worker", config.http().workerThreads());
+        parts.add(workers::shutdown);
+        ExecutorService scrapes = scheduler.pool("trivet-metrics", 1, MAX_SCRAPES);
+        parts.add(scrapes::shutdown);
+        NodeConfig.Audit audited = config.audit();
+        AuditLog audit =
+                audited == null ? null : parts.add(AuditLog.start(scheduler, config.nodeId(), audited, metrics));
+        TlsConnections httpTls =
+                openTls("http", config.http().tls(), config.http().ioThreads());
+        raftTls = openTls("raft", config.raft().tls(), 1);
+        clients = parts.add(IoThreads.start("trivet-clients", config.http().ioThreads()));
+        try {
+            http = HttpServer.start(scheduler, config, clients, httpTls, audit, metrics, scrapes);
+        } catch (RuntimeException e) {
+            throw cannotListen("http", config.http().listen(), e);
+        }
+        parts.add(http::stop);
+        listenForProbes();
+        checkRaftAddress();
+    }
+
+    private @Nullable TlsConnections openTls(String listener, NodeConfig.@Nullable Tls tls, int threads) {
+        if (tls == null) {
+            return null;
+        }
+        try {
+            TlsConnections connections = parts.add(TlsConnections.open(scheduler, listener + ".tls", tls, threads));
+            metrics.gauge(
+                    "trivet.tls.certificate.expiry.timestamp.seconds",
+                    "Unix time at which the certificate in use expires",
+                    connections,
+                    known -> known.certificateExpiry().getEpochSecond(),
+                    "listener",
+                    listener);
+            return connections;
+        } catch (TlsException e) {
+            throw Reason.CONFIGURATION.because(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void listenForProbes() {
+        NodeConfig.Address address = config.http().probeListen();
+        try {
+            if (address != null) {
+                parts.add(http.listenForProbes(clients, address));
+            }
+        } catch (IOException | RuntimeException e) {
+            throw Reason.ADDRESS.because("cannot listen on http.probe_listen, " + address + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A taken port is reported before a repair or a replay has changed anything. */
+    private void checkRaftAddress() {
+        NodeConfig.Address address = config.raft().listen();
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(address.host(), address.port()));
+        } catch (IOException e) {
+            throw cannotListen("raft", address, e);
+        }
+    }
+
+    private static Refusal cannotListen(String what, NodeConfig.Address address, Exception e) {
+        Throwable cause = e.getCause() instanceof BindException bind ? bind : e;
+        InetSocketAddress socket = new InetSocketAddress(address.host(), address.port());
+        String why = socket.isUnresolved() ? "the name is not known here" : String.valueOf(cause.getMessage());
+        String advice = isOfThisMachine(socket)
+                ? ""
+                : "; where others reach this machine by an address that it does not have itself, set " + what
+                        + ".listen to 0.0.0.0:" + address.port();
+        return Reason.ADDRESS.because("cannot listen on the " + what + " address " + address + ": " + why + advice, e);
+    }
+
+    private static boolean isOfThisMachine(InetSocketAddress socket) {
+        try {
+            return !socket.isUnresolved()
+                    && (socket.getAddress().isAnyLocalAddress()
+                            || socket.getAddress().isLoopbackAddress()
+                            || NetworkInterface.getByInetAddress(socket.getAddress()) != null);
+        } catch (SocketException e) {
+            return true; // no reason to doubt it
+        }
+    }
+}

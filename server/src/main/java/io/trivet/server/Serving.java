@@ -1,0 +1,156 @@
+package io.trivet.server;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.http.HttpServer;
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.monitor.MonitorHandler;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.monitor.Monitor;
+import io.trivet.server.raft.LocalNode;
+import io.trivet.server.raft.RaftService;
+import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.service.BackupService;
+import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.Expiry;
+import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.LeaseService;
+import io.trivet.server.service.ListService;
+import io.trivet.server.service.LockService;
+import io.trivet.server.service.Retention;
+import io.trivet.server.service.TokenService;
+import io.trivet.server.service.WaitService;
+import io.trivet.server.service.watch.WatchQuota;
+import io.trivet.server.service.watch.WatchService;
+import io.trivet.statemachine.Store;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the services of a node that takes part in Raft, and has its listener serve clients with them. */
+final class Serving {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+    private static final Duration DRAIN = Duration.ofSeconds(4);
+    private static final int MAX_HISTORIES = 32;
+
+    private final LocalNode local;
+    private final Scheduler scheduler;
+    private final NodeConfig config;
+    private final Metrics metrics;
+    private final Listeners listeners;
+    private final Store store;
+    private final RaftService raft;
+
+    Serving(LocalNode local, Listeners listeners, Store store, RaftService raft) {
+        this.local = local;
+        this.scheduler = local.scheduler();
+        this.config = local.config();
+        this.metrics = local.metrics();
+        this.listeners = listeners;
+        this.store = store;
+        this.raft = raft;
+    }
+
+    /** The order is also that of a stop, backwards. */
+    void start() {
+        HttpServer http = listeners.http;
+        ExecutorService workers = listeners.workers;
+        Retention retention = local.opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
+        Expiry expiry = local.opened(new Expiry(scheduler, raft.log(), store, metrics));
+        ClusterService cluster = new ClusterService(
+                scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store, raft::hang);
+        AtomicBoolean closing = new AtomicBoolean();
+        FatalErrorHandler whileServing = (message, cause) -> {
+            // A read that is late during a stop finds the store closed.
+            if (!closing.get()) {
+                local.fatal().halt(message, cause);
+            }
+        };
+        KeyValueService keys = new KeyValueService(
+                scheduler,
+                raft.log(),
+                store,
+                workers,
+                config.limits().maxInflightReads(),
+                http::hasRoom,
+                whileServing,
+                metrics);
+        // Closed after the drain, which waits for the lists that are being sent.
+        ListService lists = local.opened(
+                new ListService(scheduler, keys, store, config.limits().maxLists()));
+        local.opened(() -> {
+            cluster.announceStop();
+            http.drain(DRAIN);
+        });
+        BackupService backups = local.opened(new BackupService(
+                scheduler,
+                raft.log(),
+                store,
+                local.folder().backup(),
+                local.version(),
+                raft.digests(),
+                raft::damaged,
+                metrics));
+        warnIfOpen();
+        retention.start();
+        expiry.start();
+        WaitService waits = local.opened(
+                new WaitService(scheduler, keys, store, workers, config.limits().maxWaits(), metrics));
+        LockService locks = local.opened(new LockService(
+                scheduler, keys, raft.log(), store, workers, config.limits().maxWaits(), metrics));
+        WatchService watches = local.opened(startWatches(keys));
+        local.opened(http::sendAway);
+        LeaseService leases = new LeaseService(keys, store, workers);
+        TokenService tokens = new TokenService(keys, store);
+        http.serve(
+                new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, tokens),
+                startMonitor());
+        ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
+        serving.start();
+        local.opened(raft::handOver); // the first thing that a stopping node does, while it still serves
+        local.opened(() -> closing.set(true));
+    }
+
+    private MonitorHandler startMonitor() {
+        Monitor monitor = local.opened(new Monitor(
+                scheduler,
+                InstantSource.system(),
+                config.nodeId(),
+                metrics,
+                listeners.startedAt,
+                listeners.http.load()::json,
+                raft.reports()));
+        monitor.start();
+        ExecutorService answers = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
+        local.opened(answers::shutdown);
+        return new MonitorHandler(monitor, config.nodeId(), answers);
+    }
+
+    private WatchService startWatches(KeyValueService keys) {
+        WatchQuota quota = new WatchQuota(
+                config.limits().maxWatches(),
+                config.http().maxConnections(),
+                Runtime.getRuntime().maxMemory() / 4);
+        Duration patience = config.raft().maxStalenessForWatches();
+        return new WatchService(
+                scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);
+    }
+
+    /** Also where others of the cluster ask for tokens. */
+    private void warnIfOpen() {
+        NodeConfig.Address listen = config.http().listen();
+        InetSocketAddress socket = new InetSocketAddress(listen.host(), listen.port());
+        boolean isLocal = !socket.isUnresolved() && socket.getAddress().isLoopbackAddress();
+        if (!config.auth().isOn()
+                && !store.accounts().isOn()
+                && !(isLocal && store.tokens().isEmpty())) {
+            LOG.warn(
+                    "whoever reaches {} may read and change everything: docs/tokens.md says how to turn tokens on",
+                    listen);
+        }
+    }
+}

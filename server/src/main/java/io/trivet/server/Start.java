@@ -1,0 +1,179 @@
+package io.trivet.server;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.OpenFiles;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.raft.Admission;
+import io.trivet.server.raft.LocalNode;
+import io.trivet.server.raft.OfflineLog;
+import io.trivet.server.raft.RaftService;
+import io.trivet.server.raft.RepairMetrics;
+import io.trivet.server.raft.SelfRepair;
+import io.trivet.server.raft.repair.Inspection;
+import io.trivet.server.raft.repair.Position;
+import io.trivet.server.raft.repair.RecoverRules;
+import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.raft.takeover.LogFork;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.NewerFormatException;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One start of a node, in five phases. Their order is what makes a start safe. Each returns what the next one needs, or throws a
+ * {@link Refusal}; {@link Refusal.Reason} lists them all, with their exit codes.
+ *
+ * <p><b>A node votes only at the end of the last phase.</b> By then its files are intact or repaired, its store is where it was, the
+ * cluster knows its directory, and no member that it has reached knows of lost writes or a takeover.
+ */
+final class Start {
+    private final Scheduler scheduler;
+    private final NodeConfig config;
+    private final Parts parts;
+    private final FatalErrorHandler exit;
+    private volatile @Nullable DataFolder locked;
+
+    private record Local(LocalNode node, Listeners listeners, Inspection files) {}
+
+    private record Recovered(Store store, StoreMetrics metrics, Position position) {}
+
+    /** @param parts receives all that is opened; the caller closes it, also after a refusal */
+    Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit) {
+        this.scheduler = scheduler;
+        this.config = config;
+        this.parts = parts;
+        this.exit = exit;
+    }
+
+    /** Blocks until the node takes part in the cluster and listens to clients. There may be no leader yet. */
+    RaftService all() throws InterruptedException {
+        try {
+            Local local = local();
+            Position position = repair(local);
+            Recovered recovered = recover(local.node(), position);
+            Admission admitted = admit(local.node(), recovered);
+            return run(local, recovered, admitted);
+        } catch (IOException | UncheckedIOException | StoreException e) {
+            throw refusal(e);
+        }
+    }
+
+    /** 1. Locks the directory, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
+    private Local local() throws IOException {
+        ConfiguredFiles.check(config);
+        DataFolder folder = parts.add(DataFolder.open(config));
+        locked = folder;
+        Listeners listeners = new Listeners(scheduler, config, parts);
+        RepairMetrics.register(listeners.metrics, folder);
+        new RepairFolder(folder).recover();
+        IdentityRules.requireIncluded(folder.identity(), folder.root());
+        LocalNode node = new LocalNode(
+                scheduler,
+                config,
+                folder,
+                Version.current(),
+                notingDamage(),
+                listeners.http::starting,
+                listeners.metrics,
+                listeners.clients,
+                listeners.raftTls,
+                parts::add);
+        return new Local(node, listeners, Inspection.of(folder));
+    }
+
+    /** 2. Replaces corrupt or lost files, with the other members. {@code RepairRules} and {@code RepairPlan} decide. */
+    private static Position repair(Local local) throws IOException, InterruptedException {
+        return SelfRepair.run(local.node(), local.files());
+    }
+
+    /** 3. Requires the log, brings the store back to where it was, and prepares a takeover's log. {@link RecoverRules} decides. */
+    private Recovered recover(LocalNode node, Position position) throws IOException {
+        DataFolder folder = node.folder();
+        folder.prepareRaft();
+        Store store = parts.add(Store.open(folder.store(), config.clusterId(), storeOptions()));
+        StoreMetrics metrics = new StoreMetrics(scheduler, node.metrics(), store);
+        metrics.register(config.limits().maxStoreBytes());
+        RecoverRules.requireReaches(position.lastIndex(), store.appliedIndex());
+        OfflineLog.recover(folder.raft(), AppliedFile.readAtStart(folder.raft()), store);
+        LogFork.complete(folder, store);
+        return new Recovered(store, metrics, position);
+    }
+
+    /** 4. Joins or forms a cluster, and asks its members whether this node has lost writes. {@code JoinRules} and {@code Mark} decide. */
+    private static Admission admit(LocalNode node, Recovered recovered) throws IOException, InterruptedException {
+        return Admission.await(node, recovered.store(), recovered.position());
+    }
+
+    /** 5. Starts JRaft, asks whether others have taken over, installs the guards, and only then votes and serves. */
+    private RaftService run(Local local, Recovered recovered, Admission admitted) throws IOException {
+        RaftService raft;
+        try {
+            raft = new RaftService(local.node(), admitted, () -> ConfiguredFiles.obstacle(config));
+            raft.askForSuccessor();
+            raft.takePart(raft.guards());
+        } catch (RuntimeException e) { // JRaft throws many kinds, and each means that its files cannot be used
+            throw refusal(e);
+        }
+        recovered.metrics().registerAges(raft.log()::clusterMillis);
+        new Serving(local.node(), local.listeners(), recovered.store(), raft).start();
+        return raft;
+    }
+
+    private StoreOptions storeOptions() {
+        NodeConfig.Storage storage = config.storage();
+        return new StoreOptions(
+                storage.blockCacheBytes(),
+                storage.rowCacheBytes(),
+                storage.writeBufferBytes(),
+                OpenFiles.ofProcess().forStore());
+    }
+
+    private Refusal refusal(Exception failure) {
+        if (failure instanceof Refusal refusal) {
+            return refusal;
+        } else if (failure instanceof AccessDeniedException denied) {
+            return Reason.UNUSABLE_DIRECTORY.because(
+                    "permission denied for " + denied.getFile() + "; give it to the node's user", denied);
+        }
+        Reason reason = failure instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE;
+        return reason.because(
+                "the node cannot start from "
+                        + config.dataDir().toAbsolutePath().normalize() + ": "
+                        + Threads.unwrap(failure).getMessage(),
+                failure);
+    }
+
+    /** Returns whether damage has caused a failure, and the next start will know of it. */
+    boolean noteDamage(@Nullable Throwable failure) {
+        Damage damage = Damage.causing(failure);
+        DataFolder folder = locked;
+        return damage != null && folder != null && folder.damage().add(damage);
+    }
+
+    private FatalErrorHandler notingDamage() {
+        return new FatalErrorHandler() {
+            @Override
+            public void halt(String message, @Nullable Throwable cause) {
+                noteDamage(cause);
+                exit.halt(message, cause);
+            }
+
+            @Override
+            public void removed(String message) {
+                exit.removed(message);
+            }
+        };
+    }
+}
