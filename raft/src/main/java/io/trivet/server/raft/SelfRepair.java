@@ -53,9 +53,11 @@ public final class SelfRepair {
     private final DataFolder folder;
     private final LocalNode local;
     private final RepairRules rules;
+    private final Inspection files;
     private volatile String doing = "";
 
-    private SelfRepair(LocalNode local, RepairRules rules) {
+    private SelfRepair(LocalNode local, RepairRules rules, Inspection files) {
+        this.files = files;
         this.scheduler = local.scheduler();
         this.config = local.config();
         this.folder = local.folder();
@@ -82,7 +84,7 @@ public final class SelfRepair {
         RepairRules.Decision decision = rules.decide(damages, RepairHistory.read(folder.raft()), Instant.now());
         if (decision == RepairRules.Decision.REPAIR) {
             inspection.found().forEach(folder.damage()::add);
-            new SelfRepair(local, rules).repair(damages);
+            new SelfRepair(local, rules, inspection).repair(damages);
             return Inspection.of(folder).position();
         } else if (decision == RepairRules.Decision.GO_ON_UNREPAIRED) {
             LOG.warn("{}", rules.repairIsOff(damages.get(0)));
@@ -124,7 +126,7 @@ public final class SelfRepair {
         ExecutorService donations = scheduler.pool("trivet-donor", 1);
         tell(REPAIRS + ", and reads what is left of its data");
         try (TimerThread progress = scheduler.timer("trivet-repair");
-                Rebuild rebuild = new Rebuild(scheduler, config, folder, members.transport(), damages)) {
+                Rebuild rebuild = new Rebuild(scheduler, config, folder, members.transport(), files)) {
             members.transport().admitted(group);
             peers.admitted(group);
             peers.donate(rebuild.donor(), donations);

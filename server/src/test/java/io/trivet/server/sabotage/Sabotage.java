@@ -42,6 +42,7 @@ enum Sabotage {
     UNRENEWED_LEASES(UnrenewedLeases.class, "io.trivet.statemachine.storage.ClusterTime", named("renewed")),
     DEPARTED_HOLDERS(DepartedHolders.class, "io.trivet.server.service.LockService", named("releaseUnwanted")),
     VOTES_TOO_EARLY(VotesTooEarly.class, "io.trivet.server.raft.repair.RepairPlan", named("silentVoters")),
+    UNNOTICED_LOSS(UnnoticedLoss.class, "io.trivet.server.raft.repair.Inspection", named("proofOfLoss")),
     DIFFERENT_REPLICA(DifferentReplica.class, "io.trivet.statemachine.ApplyBatch", named("put"));
 
     private final Class<?> advice;

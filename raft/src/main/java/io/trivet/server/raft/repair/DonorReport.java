@@ -18,7 +18,7 @@ import java.util.List;
  * @param voters those of its log's last configuration, the old ones too while they change
  * @param mark how far it knows the member that asks to have come
  */
-record DonorReport(
+public record DonorReport(
         String id,
         State state,
         long term,
@@ -30,7 +30,7 @@ record DonorReport(
     private static final int VERSION = 1;
 
     /** The names are sent to other members. */
-    enum State {
+    public enum State {
         /** It repairs itself too. It only has entries to give; the rest of its report counts for nothing. */
         IN_REPAIR,
         /** It takes part in Raft, but has found damage, or differs from another replica. */

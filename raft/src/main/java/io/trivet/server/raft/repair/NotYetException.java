@@ -1,7 +1,7 @@
 package io.trivet.server.raft.repair;
 
 /** A repair cannot go on with what the members have now. The message says what it waits for, as words that follow "waits". */
-final class NotYetException extends Exception {
+public final class NotYetException extends Exception {
     private static final long serialVersionUID = 1;
 
     NotYetException(String message) {

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.repair;
 
+import io.trivet.server.folder.Damage;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.RaftMeta;
 import org.jspecify.annotations.Nullable;
@@ -12,4 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param applied the last entry that it is known to have applied, which is committed
  * @param committedIndex up to here it knows its entries to be committed: that entry, or its snapshot
  */
-record Promises(RaftMeta.@Nullable Vote vote, @Nullable EntryId last, EntryId applied, long committedIndex) {}
+public record Promises(
+        RaftMeta.@Nullable Vote vote, @Nullable EntryId last, EntryId applied, long committedIndex) {
+    /**
+     * The end of the log counts only if nothing shows that the log was longer.
+     *
+     * @param end the last entry of the log or the snapshot; null when it cannot be read
+     */
+    public static Promises of(Inspection files, RaftMeta.@Nullable Vote vote, @Nullable EntryId end, EntryId applied) {
+        long committed = Math.max(applied.index(), files.snapshotIndex());
+        boolean isLast = end != null
+                && end.index() >= Math.max(committed, files.noted().lastIndex())
+                && files.damages().stream().noneMatch(damage -> damage.kind() == Damage.Kind.FORGOTTEN);
+        return new Promises(vote, isLast ? end : null, applied, committed);
+    }
+}

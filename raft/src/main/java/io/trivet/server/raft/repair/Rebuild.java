@@ -79,19 +79,18 @@ public final class Rebuild implements Closeable {
     private @Nullable Prepared prepared;
 
     /** Reads what is left of the node's data. */
-    public Rebuild(
-            Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, List<Damage> damages)
+    public Rebuild(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, Inspection files)
             throws IOException {
         this.scheduler = scheduler;
         this.config = config;
         this.folder = folder;
         this.repair = new RepairFolder(folder);
-        this.damage = damages.get(0);
+        this.damage = files.damages().get(0);
         this.donors = new Donors(scheduler, config, folder, transport);
         this.directory = new NewRaftDirectory(repair.part());
         this.snapshots = directory.snapshots();
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
-        this.remains = Remains.of(folder.raft(), damages, folder.damage().read().lastIndex());
+        this.remains = Remains.of(folder.raft(), files);
         this.own = remains.snapshot();
         this.space = new RepairSpace(
                 repair, config.limits(), donors, remains.promises().committedIndex());
@@ -287,20 +286,16 @@ public final class Rebuild implements Closeable {
                 + (others.isEmpty() ? "" : " and the log of " + String.join(" and ", others));
     }
 
-    /** A vote for itself keeps it from voting for another in a term in which it may have voted. */
     private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
 
-        long term = Math.max(plan.term(), Math.max(plan.last().term(), snapshotTerm));
-        RaftMeta.Vote vote = remains.promises().vote();
-        String candidate = plan.keepsVote() && vote != null && vote.term() == term
-                ? vote.candidate()
-                : config.self().raft().toString();
+        RaftMeta.Vote vote =
+                plan.hardState(remains.promises(), snapshotTerm, config.self().raft());
 
         MarksFile.read(
                         folder.raft(),
                         Objects.requireNonNull(folder.identity().formation()).id())
                 .write(repair.part());
-        directory.finish(term, candidate, plan.applied());
+        directory.finish(vote.term(), vote.candidate(), plan.applied());
     }
 
     /** Deletes what it has made, as the node goes on with its old data. */

@@ -1,6 +1,5 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Damage.Kind;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SalvagedLog;
@@ -15,9 +14,6 @@ import io.trivet.statemachine.command.DamagedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,30 +26,15 @@ import org.slf4j.LoggerFactory;
 record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snapshot) implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Remains.class);
 
-    /**
-     * Reads the whole log, and the whole snapshot.
-     *
-     * @param reached an index that the log is known to have had
-     */
-    static Remains of(Path raft, List<Damage> damages, long reached) throws IOException {
-        Set<Kind> kinds = damages.stream().map(Damage::kind).collect(Collectors.toSet());
-        long snapshotIndex = DataFiles.newestSnapshot(DataFiles.snapshots(raft));
+    /** Reads the whole log, and the whole snapshot. */
+    static Remains of(Path raft, Inspection files) throws IOException {
+        boolean isOutvoted = files.damages().stream().anyMatch(damage -> damage.kind() == Kind.OUTVOTED);
         StoredSnapshot snapshot = described(raft);
-        StoredSnapshot usable =
-                snapshot != null && !kinds.contains(Kind.OUTVOTED) && isSound(snapshot) ? snapshot : null;
+        StoredSnapshot usable = snapshot != null && !isOutvoted && isSound(snapshot) ? snapshot : null;
         RaftMeta.Vote vote = vote(raft);
         EntryId applied = AppliedFile.read(raft);
         SalvagedLog log = SalvagedLog.open(DataFiles.log(raft));
-        EntryId last = kinds.contains(Kind.FORGOTTEN) ? null : last(log, snapshot);
-        long committed = Math.max(applied.index(), snapshotIndex);
-        return new Remains(
-                new Promises(
-                        vote,
-                        last != null && last.index() >= Math.max(committed, reached) ? last : null,
-                        applied,
-                        committed),
-                log,
-                usable);
+        return new Remains(Promises.of(files, vote, last(log, snapshot), applied), log, usable);
     }
 
     private static @Nullable StoredSnapshot described(Path raft) throws IOException {

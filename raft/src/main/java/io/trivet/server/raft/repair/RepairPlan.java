@@ -24,14 +24,15 @@ import org.jspecify.annotations.Nullable;
  * @param term the lowest that the node may be in
  * @param keepsVote whether its vote holds, if it stays in the term of that vote
  */
-record RepairPlan(EntryId last, @Nullable Address source, EntryId applied, long term, boolean keepsVote) {
+public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied, long term, boolean keepsVote) {
     /**
      * Returns the plans that are safe, the one with the shortest log first.
      *
      * @param reports of the other members, all made after this node's last message in Raft
      * @throws NotYetException when they do not prove what this node may have promised
      */
-    static List<RepairPlan> make(Promises own, Map<Address, DonorReport> reports, Address self) throws NotYetException {
+    public static List<RepairPlan> make(Promises own, Map<Address, DonorReport> reports, Address self)
+            throws NotYetException {
         Mark mark = reports.values().stream().map(DonorReport::mark).reduce(Mark.NONE, Mark::and);
         Map.Entry<Address, DonorReport> best = reports.entrySet().stream()
                 .filter(report -> report.getValue().runs())
@@ -58,6 +59,20 @@ record RepairPlan(EntryId last, @Nullable Address source, EntryId applied, long 
                 .mapToLong(DonorReport::term)
                 .reduce(vote == null ? 0 : vote.term(), Math::max);
         return List.of(following(best, own, mark, term, false));
+    }
+
+    /**
+     * The term and the vote of the repaired node. A vote for itself keeps it from voting for another in a term in which it may have voted.
+     *
+     * @param snapshotTerm that of the new directory's snapshot; 0 without one
+     */
+    public RaftMeta.Vote hardState(Promises own, long snapshotTerm, Address self) {
+        long newTerm = Math.max(term, Math.max(last.term(), snapshotTerm));
+        RaftMeta.Vote vote = own.vote();
+        return new RaftMeta.Vote(
+                newTerm,
+                keepsVote && vote != null && vote.term() == newTerm ? vote.candidate() : self.toString(),
+                null);
     }
 
     /** The newest log has the newest voters. */

@@ -3,6 +3,7 @@ package io.trivet.simulation.cluster;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
+import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.raft.RaftMember;
 import io.trivet.simulation.raft.SimulatedLog;
 import io.trivet.simulation.raft.Snapshot;
@@ -27,6 +28,7 @@ public final class Cluster {
     private final Network network;
     private final Stores stores;
     private final List<RaftMember> members = new ArrayList<>();
+    private final List<Machine> machines = new ArrayList<>();
     private final List<SimulatedLog> logs = new ArrayList<>();
     private final List<@Nullable SimulatedNode> nodes = new ArrayList<>();
     private final List<CompletableFuture<Void>> ends = new ArrayList<>();
@@ -46,7 +48,10 @@ public final class Cluster {
             nodes.add(null);
             ends.add(new CompletableFuture<>());
         }
+        List<DataDirectory> formed = SimulatedStart.form(members);
         for (int id = 0; id < size; id++) {
+            machines.add(new Machine(
+                    loop, network, machines, members.get(id), SimulatedStart.config(id, members), formed.get(id)));
             start(id);
         }
         members.get(0).campaign();
@@ -82,16 +87,19 @@ public final class Cluster {
 
     /** Starts a node that does not run, from what it has on disk. */
     public void start(int id) {
-        if (nodes.get(id) != null) {
-            return;
+        if (!machines.get(id).isOn()) {
+            SimulatedScheduler scheduler = new SimulatedScheduler(loop, "n" + id + "." + starts++);
+            machines.get(id).start(scheduler, () -> run(id, scheduler));
         }
+    }
+
+    private void run(int id, SimulatedScheduler scheduler) {
         RaftMember member = members.get(id);
         Store store = stores.empty(id);
         Snapshot snapshot = member.snapshot();
         if (snapshot != null) {
             store.replaceWith(snapshot.folder());
         }
-        SimulatedScheduler scheduler = new SimulatedScheduler(loop, "n" + id + "." + starts++);
         SimulatedLog log = new SimulatedLog(
                 scheduler,
                 network,
@@ -114,10 +122,10 @@ public final class Cluster {
 
     /** Ends a node as SIGKILL and the loss of power do. */
     public void crash(int id) {
-        if (nodes.get(id) != null) {
+        if (machines.get(id).isOn()) {
             loop.trace("n" + id, "crashes");
             boolean hasLed = members.get(id).isLeader();
-            members.get(id).crash();
+            machines.get(id).crash();
             nodes.set(id, null);
             ends.get(id).complete(null);
             if (hasLed && loop.random().nextInt(4) > 0) { // the others notice by their closed connections
@@ -125,6 +133,20 @@ public final class Cluster {
                 loop.after(50 * latency(), () -> members.get(next).campaign());
             }
         }
+    }
+
+    /** Has a file of a node that does not run get lost or corrupt, unless a node has yet to recover from that. */
+    public void damage(int id, RaftFiles.Fault fault) {
+        machines.get(id).damage(fault);
+    }
+
+    /** The same for its whole directory, until it is {@linkplain #mount mounted} again. */
+    public void unmount(int id) {
+        machines.get(id).unmount();
+    }
+
+    public void mount(int id) {
+        machines.get(id).mount();
     }
 
     /** Has a node stand still. */
@@ -177,6 +199,7 @@ public final class Cluster {
         reconnect();
         limitLevel(Level.NEWEST);
         for (int id = 0; id < size(); id++) {
+            mount(id);
             start(id);
         }
     }

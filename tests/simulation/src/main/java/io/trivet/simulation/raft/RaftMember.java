@@ -1,5 +1,8 @@
 package io.trivet.simulation.raft;
 
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
@@ -34,9 +37,10 @@ public final class RaftMember {
     private final int id;
     private final Random random;
 
-    private final RaftLog log = new RaftLog();
+    private RaftLog log = new RaftLog();
     private long term;
     private @Nullable RaftMember vote;
+    private EntryId noted = EntryId.NONE;
 
     // What a crash ends.
     private @Nullable SimulatedScheduler process;
@@ -97,6 +101,45 @@ public final class RaftMember {
         log.crash(random);
     }
 
+    /** A copy of its files, with the entries that are not synced yet. */
+    public RaftFiles files() {
+        RaftMeta.Vote stored = term == 0
+                ? null
+                : new RaftMeta.Vote(
+                        term, vote == null ? RaftMeta.NO_VOTE : vote.address().toString(), null);
+        return new RaftFiles(
+                log.snapshot(),
+                new EntryId(log.base(), log.termAt(log.base())),
+                log.range(log.base() + 1, log.last()),
+                stored,
+                noted,
+                null);
+    }
+
+    /** Takes the files with which it starts. What is lost of them is forgotten. */
+    public void load(RaftFiles files) {
+        log = new RaftLog();
+        if (files.snapshot() != null) {
+            log.take(files.snapshot());
+        }
+        if (files.entries() != null && files.base().index() == log.base()) {
+            files.entries().forEach(log::put);
+        }
+        log.sync();
+        RaftMeta.Vote stored = files.vote();
+        term = stored == null ? 0 : stored.term();
+        vote = members.stream()
+                .filter(member -> stored != null && member.address().toString().equals(stored.candidate()))
+                .findAny()
+                .orElse(null);
+        noted = files.applied();
+    }
+
+    /** The port is the id plus one. */
+    public Address address() {
+        return new Address("member", id + 1);
+    }
+
     public int id() {
         return id;
     }
@@ -110,7 +153,7 @@ public final class RaftMember {
     }
 
     /** As far as this member knows; null when it knows none. */
-    @Nullable RaftMember leader() {
+    public @Nullable RaftMember leader() {
         return leader;
     }
 
@@ -400,6 +443,7 @@ public final class RaftMember {
         long end = applied + 1 + random.nextInt((int) (reach - applied));
         List<RaftEntry> entries = log.range(applied + 1, end);
         applied = end;
+        noted = end > noted.index() ? new EntryId(end, log.termAt(end)) : noted;
         replica.apply(entries);
         boolean hasBegun = entries.stream().anyMatch(entry -> entry.term() == term && entry.data().length == 0);
         if (hasBegun && role == Role.LEADER) {

@@ -108,7 +108,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 () -> readBarrier(Deadline.after(Duration.ofSeconds(1), scheduler), Runnable::run));
     }
 
-    SimulatedScheduler scheduler() {
+    public SimulatedScheduler scheduler() {
         return scheduler;
     }
 
@@ -175,7 +175,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     @Override
     public void follows(RaftMember leader, long term) {
-        leadership.following(SimulatedSender.peer(leader), term);
+        leadership.following(leader.address(), term);
     }
 
     // Reads

@@ -56,20 +56,15 @@ final class SimulatedSender implements WriteSender {
         this.appendThread = scheduler.thread("raft-append");
     }
 
-    /** The port of a member's address is its id. */
-    static Address peer(RaftMember member) {
-        return new Address("member", member.id());
-    }
-
     @Override
     public Address self() {
-        return peer(member);
+        return member.address();
     }
 
     @Override
     public @Nullable Address leader() {
         RaftMember leader = member.leader();
-        return leader == null ? null : peer(leader);
+        return leader == null ? null : leader.address();
     }
 
     /** As in JRaft, another thread appends the entry, and the member may have stopped leading by then. */
@@ -99,7 +94,7 @@ final class SimulatedSender implements WriteSender {
     /** The message or its answer may get lost, and then the outcome is not known. */
     @Override
     public CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline) {
-        int to = leader.port();
+        int to = leader.port() - 1;
         if (logs.get(to).scheduler().hasEnded()) {
             return CompletableFuture.failedFuture(FailureException.noLeader("the leader refuses connections"));
         }

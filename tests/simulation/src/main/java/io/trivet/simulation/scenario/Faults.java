@@ -1,14 +1,17 @@
 package io.trivet.simulation.scenario;
 
 import io.trivet.simulation.cluster.Cluster;
+import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import java.time.Duration;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** What happens to nodes and to the network between them. */
 public final class Faults implements Scenario {
     private static final int LONGEST_MILLIS = 2_000;
+    private static final Duration BEHIND = Duration.ofMillis(200);
     private static final int MOST_LOST_PERCENT = 30;
     private static final int MOST_HOURS = 100;
     private static final int RUNS_TO_A_QUIET_ONE = 4;
@@ -32,7 +35,7 @@ public final class Faults implements Scenario {
         int other = (id + 1 + random.nextInt(cluster.size() - 1)) % cluster.size();
         boolean isDeaf = random.nextBoolean();
         Duration time = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(13)) {
             case 0, 1 -> {
                 cluster.crash(id);
                 run.loop().after(time.toNanos(), () -> cluster.start(id));
@@ -44,8 +47,49 @@ public final class Faults implements Scenario {
             case 7 -> cut(run, time, () -> cluster.cut(id, other));
             case 8 -> cut(run, time, () -> cluster.lose(random.nextInt(MOST_LOST_PERCENT)));
             case 9 -> cluster.shiftClock(id, Duration.ofHours(random.nextInt(2 * MOST_HOURS) - MOST_HOURS));
-            default -> cluster.snapshot(id);
+            case 10 -> cluster.snapshot(id);
+            case 11 -> restartWithFault(run, random, id, time);
+            default -> {
+                if (random.nextBoolean()) {
+                    loseQuorum(run, random, id, other, time);
+                } else {
+                    startWithoutDisk(run, id, time);
+                }
+            }
         }
+    }
+
+    private static void restartWithFault(Run run, Random random, int id, Duration time) {
+        RaftFiles.Fault[] faults = RaftFiles.Fault.values();
+        run.cluster().crash(id);
+        run.cluster().damage(id, faults[random.nextInt(faults.length)]);
+        run.loop().after(time.toNanos() / 4, () -> run.cluster().start(id));
+    }
+
+    /** Of three nodes, only two have the last entries. Both crash, and the one that returns first has a fault of its files. */
+    private static void loseQuorum(Run run, Random random, int id, int other, Duration time) {
+        Cluster cluster = run.cluster();
+        int third = IntStream.range(0, cluster.size())
+                .filter(node -> node != id && node != other)
+                .findFirst()
+                .orElseThrow();
+        cut(run, BEHIND, () -> cluster.cut(id, third));
+        run.loop().after(BEHIND.toNanos(), () -> {
+            cluster.crash(id);
+            restartWithFault(run, random, other, Duration.ZERO);
+            run.loop().after(2 * time.toNanos(), () -> cluster.start(id));
+        });
+    }
+
+    private static void startWithoutDisk(Run run, int id, Duration time) {
+        Cluster cluster = run.cluster();
+        cluster.crash(id);
+        cluster.unmount(id);
+        cluster.start(id);
+        run.loop().after(time.toNanos(), () -> {
+            cluster.mount(id);
+            cluster.start(id);
+        });
     }
 
     private static void cut(Run run, Duration time, Runnable fault) {

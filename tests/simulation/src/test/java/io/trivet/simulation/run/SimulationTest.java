@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trivet.server.service.ReadOptions;
 import io.trivet.simulation.engine.Trace;
+import io.trivet.simulation.raft.RaftFiles;
+import io.trivet.simulation.scenario.Faults;
 import io.trivet.simulation.scenario.Scenarios;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -12,8 +14,11 @@ import io.trivet.testing.Rounds;
 import io.trivet.torture.workload.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,24 @@ class SimulationTest {
                     simulation.run(seed, simulation.steps(seed), Trace.NONE),
                     "bin/simulate --seed " + seed + " plays it again");
         }
+    }
+
+    /** Or the faults of files would prove nothing. */
+    @Test
+    void when_filesAreLostOrCorrupt_then_nodesRepairThemselves_orRefuseToStart() {
+        Set<String> expected = new HashSet<>(
+                Set.of("has repaired itself", "waits for the voters", "refuses to start: LOST_DIRECTORY"));
+        Stream.of(RaftFiles.Fault.values()).forEach(fault -> expected.add("has a fault of its files: " + fault));
+        try (Simulation faults = new Simulation(
+                List.of(new Simulation.Part(1, Faults::new), new Simulation.Part(20, () -> (run, random) -> {})))) {
+            for (long seed = 1; seed <= SEEDS && !expected.isEmpty(); seed++) {
+                assertEquals(
+                        List.of(),
+                        faults.run(
+                                seed, faults.steps(seed), (nanos, who, what) -> expected.removeIf(what::startsWith)));
+            }
+        }
+        assertEquals(Set.of(), expected);
     }
 
     /** Also after other runs, which leave their stores behind. */

@@ -1,0 +1,220 @@
+package io.trivet.simulation.cluster;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.JoinRules;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Responses;
+import io.trivet.server.raft.repair.DonorReport;
+import io.trivet.server.raft.repair.Inspection;
+import io.trivet.server.raft.repair.NotYetException;
+import io.trivet.server.raft.repair.Promises;
+import io.trivet.server.raft.repair.RecoverRules;
+import io.trivet.server.raft.repair.RepairPlan;
+import io.trivet.server.raft.repair.RepairRules;
+import io.trivet.server.raft.storage.RaftMeta;
+import io.trivet.simulation.engine.SimulatedScheduler;
+import io.trivet.simulation.raft.RaftFiles;
+import io.trivet.simulation.raft.RaftMember;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One start of a node. It has the phases of the real one, and its decisions: the same functions get what the simulated disk and the
+ * simulated members say. Acknowledged positions and takeovers are left out.
+ */
+final class SimulatedStart {
+    private static final Path ROOT = Path.of("data");
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    private static final NodeConfig DEFAULTS = defaults();
+
+    /** What a running member tells a node that starts. */
+    record Report(Introduction introduction, DonorReport donor, RaftFiles files) {}
+
+    private final SimulatedScheduler scheduler;
+    private final NodeConfig config;
+    private final Function<NodeConfig.Member, CompletableFuture<Report>> members;
+    private final Consumer<String> trace;
+    private DataDirectory directory;
+
+    /** @param members asks one; never completes if a message is lost */
+    SimulatedStart(
+            SimulatedScheduler scheduler,
+            NodeConfig config,
+            DataDirectory directory,
+            Function<NodeConfig.Member, CompletableFuture<Report>> members,
+            Consumer<String> trace) {
+        this.scheduler = scheduler;
+        this.config = config;
+        this.directory = directory;
+        this.members = members;
+        this.trace = trace;
+    }
+
+    private static NodeConfig defaults() {
+        try {
+            return ConfigLoader.load(null, List.of());
+        } catch (ConfigException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static NodeConfig config(int id, List<RaftMember> all) {
+        List<NodeConfig.Member> listed = all.stream()
+                .map(member -> new NodeConfig.Member("n" + member.id(), member.address(), member.address()))
+                .toList();
+        return new NodeConfig(
+                "n" + id,
+                ROOT,
+                "simulation",
+                listed,
+                DEFAULTS.http(),
+                DEFAULTS.raft(),
+                DEFAULTS.auth(),
+                DEFAULTS.limits(),
+                DEFAULTS.retention(),
+                DEFAULTS.storage(),
+                null);
+    }
+
+    /** Has new nodes form their cluster. They hear each other at once, so that a run has a leader before its first step. */
+    static List<DataDirectory> form(List<RaftMember> all) {
+        List<DataDirectory> formed = new ArrayList<>();
+        all.forEach(member -> formed.add(DataDirectory.empty(member.id(), "instance " + member.id())));
+        for (int id = 0; id < all.size(); id++) {
+            NodeConfig config = config(id, all);
+            Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
+            for (int other = 0; other < all.size(); other++) {
+                others.put(
+                        config.members().get(other),
+                        ClusterJoin.newcomer(config, formed.get(other).identity()));
+            }
+            others.remove(config.self());
+            NodeIdentity self = formed.get(id).identity();
+            JoinRules.Step step =
+                    new JoinRules(config, self, ROOT).next(new Responses<>(others, Map.of()), "formation");
+            formed.set(id, new DataDirectory(self.admitted(Objects.requireNonNull(step.formation())), RaftFiles.EMPTY));
+        }
+        return formed;
+    }
+
+    /** Completes with the directory from which the node may run, at once if it need ask no member. Fails with a {@link Refusal}. */
+    CompletableFuture<DataDirectory> run() {
+        return CompletableFuture.completedFuture(null)
+                .thenApply(begun -> local())
+                .thenCompose(this::repair)
+                .thenRun(this::recover)
+                .thenCompose(recovered -> admit())
+                .thenApply(admitted -> directory);
+    }
+
+    /** Ends the process, and returns what it leaves. */
+    DataDirectory end() {
+        scheduler.end();
+        return directory;
+    }
+
+    private Inspection local() {
+        IdentityRules.requireIncluded(IdentityRules.requireUsable(directory.identity(), config.members(), ROOT), ROOT);
+        return directory.raft().inspect();
+    }
+
+    private CompletableFuture<Void> repair(Inspection files) {
+        RepairRules rules = new RepairRules(directory.identity(), config.storage(), ROOT, false);
+        if (rules.decide(files.damages(), List.of(), Instant.EPOCH) != RepairRules.Decision.REPAIR) {
+            return CompletableFuture.completedFuture(null);
+        }
+        trace.accept("repairs itself: " + files.damages().get(0).detail());
+        return askUntil(this::rebuild);
+    }
+
+    private boolean rebuild(Responses<NodeConfig.Member, Report> found) {
+        Map<Address, DonorReport> reports = new LinkedHashMap<>();
+        List<RaftFiles> sources = new ArrayList<>(List.of(directory.raft()));
+        found.received().forEach((member, report) -> {
+            reports.put(member.raft(), report.donor());
+            sources.add(report.files());
+        });
+        Promises own = directory.raft().promises();
+        Address self = config.self().raft();
+        try {
+            for (RepairPlan plan : RepairPlan.make(own, reports, self)) {
+                for (RaftFiles source : sources) {
+                    if (source.reach(plan.last())) {
+                        RaftMeta.Vote vote = plan.hardState(own, source.base().term(), self);
+                        directory = directory.with(source.upTo(plan.last().index(), vote, plan.applied()));
+                        trace.accept("has repaired itself, up to index "
+                                + plan.last().index() + " in term " + vote.term());
+                        return true;
+                    }
+                }
+            }
+        } catch (NotYetException e) {
+            trace.accept("waits " + e.getMessage());
+        }
+        return false;
+    }
+
+    /** The store begins as the snapshot. */
+    private void recover() {
+        Inspection files = directory.raft().inspect();
+        RecoverRules.requireReaches(files.position().lastIndex(), files.snapshotIndex());
+    }
+
+    private CompletableFuture<Void> admit() {
+        return directory.identity().formation() == null
+                ? askUntil(this::join)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private boolean join(Responses<NodeConfig.Member, Report> found) {
+        Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
+        found.received().forEach((member, report) -> others.put(member, report.introduction()));
+        NodeIdentity self = directory.identity();
+        Formation formation = new JoinRules(config, self, ROOT)
+                .next(new Responses<>(others, found.failures()), "another formation")
+                .formation();
+        if (formation != null) {
+            directory = new DataDirectory(self.admitted(formation), directory.raft());
+        }
+        return formation != null;
+    }
+
+    private CompletableFuture<Void> askUntil(Predicate<Responses<NodeConfig.Member, Report>> isDone) {
+        List<NodeConfig.Member> others = config.members().stream()
+                .filter(member -> !member.equals(config.self()))
+                .toList();
+        return Responses.ofAll(
+                        others,
+                        Deadline.after(TIMEOUT, scheduler),
+                        (member, by) -> by.bound(members.apply(member), () -> FailureException.late("it is silent")))
+                .thenCompose(found -> {
+                    if (isDone.test(found)) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    CompletableFuture<Void> pause = new CompletableFuture<>();
+                    scheduler.after(PAUSE_NANOS, () -> pause.complete(null));
+                    return pause.thenCompose(paused -> askUntil(isDone));
+                });
+    }
+}
