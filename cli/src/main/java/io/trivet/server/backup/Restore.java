@@ -4,6 +4,7 @@ import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataRemoval;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Origin;
@@ -172,7 +173,7 @@ public final class Restore {
     /** What an interrupted restore has left is of no use, and takes the space. */
     private void clear(DataFolder interrupted) throws BackupException {
         try {
-            interrupted.clear();
+            DataRemoval.clear(interrupted);
         } catch (IOException e) {
             throw new BackupException(Kind.DISK, "cannot empty " + root + ": " + Disk.reason(e), e);
         }
@@ -288,7 +289,7 @@ public final class Restore {
     private int fill(Restorable backup, String origin, Progress progress) throws BackupException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
-            folder.clear();
+            DataRemoval.clear(folder);
             backup.extract(folder.store(), progress.begin("restored"));
             observer.done(Step.EXTRACTED);
             RestoredStore.rebase(folder.store(), config.clusterId(), bump, StoppedNode.STORE);

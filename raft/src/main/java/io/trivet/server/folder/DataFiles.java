@@ -4,7 +4,7 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Names the files of a data directory. No other class does. Stateless.
@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  *   repairs.json              {@link RepairHistory}
  * repair.part/, repair/       {@link RepairFolder}
  * aside.part/, aside-TIME/    {@link FolderContent}
+ * aside.moving/               {@link DataRemoval}
  * .trivet-restoring           {@link RestoreMarker}
  * </pre>
  */
@@ -52,11 +53,6 @@ public final class DataFiles {
         return root.resolve(IDENTITY + ".copy");
     }
 
-    /** Also what a crash leaves of a write to either copy. */
-    static boolean isOfIdentity(Path path) {
-        return path.getFileName().toString().matches(Pattern.quote(IDENTITY) + "(\\.copy)?(\\.new)?");
-    }
-
     public static Path lock(Path root) {
         return root.resolve("LOCK");
     }
@@ -68,6 +64,33 @@ public final class DataFiles {
     /** Whether a path is the store, or one that was to replace it. */
     public static boolean isOfStore(Path path) {
         return (path.getFileName() + ".").startsWith(STORE + ".");
+    }
+
+    /** The copy comes first, for a removal: a node would take it for a missing {@code node.json}. */
+    static List<Path> identities(Path root) {
+        return List.of(identityCopy(root), identity(root));
+    }
+
+    /** No node reads these. A crash leaves them of a write, and during a removal they still show that the directory is a node's. */
+    static List<Path> voidIdentities(Path root) {
+        return identities(root).stream().map(DataFiles::voided).toList();
+    }
+
+    static Path voided(Path identity) {
+        return identity.resolveSibling(identity.getFileName() + ".new");
+    }
+
+    /** All else that a node writes there, but the lock. */
+    static List<Path> data(Path root) {
+        Stream<Path> stores =
+                Stream.of("", ".staging", ".incoming", ".outgoing").map(stage -> root.resolve(STORE + stage));
+        return Stream.concat(Stream.of(raft(root), backup(root), completeRepair(root), partialRepair(root)), stores)
+                .toList();
+    }
+
+    /** A node takes it for data. */
+    static Path partialRemoval(Path root) {
+        return root.resolve("aside.moving");
     }
 
     static Path backup(Path root) {

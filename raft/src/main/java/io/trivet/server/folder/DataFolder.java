@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -207,7 +209,7 @@ public final class DataFolder implements AutoCloseable {
         return DataFiles.raft(root);
     }
 
-    private static FileChannel lock(Path root) throws IOException {
+    static FileChannel lock(Path root) throws IOException {
         Disk.makeFolders(root);
         FileChannel file = Disk.createFile(DataFiles.lock(root), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         return locked(root, file, false);
@@ -263,7 +265,9 @@ public final class DataFolder implements AutoCloseable {
      * leaves when it deletes a node's files.
      */
     private static boolean isUnused(Path root) throws IOException {
-        return FolderContent.of(root).stream().allMatch(DataFiles::isOfIdentity);
+        List<Path> content = new ArrayList<>(FolderContent.of(root));
+        content.removeAll(DataFiles.identities(root));
+        return DataFiles.voidIdentities(root).containsAll(content);
     }
 
     /**
@@ -291,15 +295,6 @@ public final class DataFolder implements AutoCloseable {
     public Path moveAside() throws IOException {
         closeToOthers();
         return FolderContent.moveAside(root);
-    }
-
-    /** Deletes everything that belongs to the node, except its {@link #identity}. */
-    public void clear() throws IOException {
-        for (Path path : FolderContent.of(root)) {
-            if (!path.equals(DataFiles.identity(root))) {
-                Disk.deleteTree(path);
-            }
-        }
     }
 
     /**
@@ -386,7 +381,7 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** @param what could not be done, as the first half of a sentence */
-    private static Refusal failure(String what, IOException cause) {
+    static Refusal failure(String what, IOException cause) {
         return (Disk.hasFailed(cause) ? Reason.STORAGE : Reason.UNUSABLE_DIRECTORY)
                 .because(what + ": " + Disk.reason(cause), cause);
     }

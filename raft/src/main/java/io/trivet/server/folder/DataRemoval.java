@@ -1,0 +1,178 @@
+package io.trivet.server.folder;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one way to take a node's data out of its directory. This must hold:
+ *
+ * <ul>
+ *   <li>The directory is locked meanwhile. {@code LOCK} stays, so that two processes never lock different files.
+ *   <li>Only what a node has written goes. What was moved aside stays, and so do all other files.
+ *   <li>The identity goes before any data, as no node starts on data without one. So a kill leaves the whole node, or remains that a
+ *       node refuses. The next removal finishes the work.
+ * </ul>
+ */
+public final class DataRemoval {
+
+    private final NodeConfig config;
+    private final Path root;
+    private final Runnable afterStep;
+
+    /** @param afterStep for tests that crash there */
+    DataRemoval(NodeConfig config, Runnable afterStep) {
+        this.config = config;
+        this.root = config.dataDir().toAbsolutePath().normalize();
+        this.afterStep = afterStep;
+    }
+
+    public static DataRemoval of(NodeConfig config) {
+        return new DataRemoval(config, () -> {});
+    }
+
+    /** What becomes of the data. */
+    public enum Mode {
+        DELETE,
+        /** For a node that its cluster lists: deletes only if its identity rules out writes that the cluster lacks. */
+        DELETE_IF_REPLICATED,
+        MOVE_ASIDE
+    }
+
+    /** The file that a process has open while it uses the data directory. */
+    public Path lockFile() {
+        return DataFiles.lock(root);
+    }
+
+    /** Deletes what an interrupted restore has written. Its identity stays, and keeps nodes from starting. */
+    public static void clear(DataFolder restoring) throws IOException {
+        if (restoring.identity().state() != State.RESTORING) {
+            throw new IllegalStateException(restoring.root() + " is not being restored");
+        }
+        for (Path path : DataFiles.data(restoring.root())) {
+            Disk.deleteTree(path);
+        }
+    }
+
+    /**
+     * Leaves a directory in which the node starts as a new one. An interrupted move is finished in any mode.
+     *
+     * @return the directory within the data directory that has the data now; null if it was deleted, or there was none
+     * @throws Refusal when the directory is in use, may not be a node's, or cannot be changed
+     */
+    public @Nullable Path remove(Mode mode) {
+        if (Files.isRegularFile(root)) {
+            throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data directory");
+        }
+        try {
+            if (!isClaimed() && !hasUnclaimedData()) {
+                return null;
+            }
+            FileChannel lock = DataFolder.lock(root);
+            try (lock) {
+                Path aside = removeLocked(mode);
+                RestoreMarker.delete(root);
+                Disk.sync(root);
+                return aside;
+            }
+        } catch (IOException e) {
+            throw DataFolder.failure("cannot remove the data in " + root, e);
+        }
+    }
+
+    /** Whether a node, a restore or a removal has marked the directory. {@code LOCK} proves nothing: a refused start leaves one. */
+    private boolean isClaimed() throws IOException {
+        return !present(DataFiles.identities(root)).isEmpty()
+                || !present(DataFiles.voidIdentities(root)).isEmpty()
+                || Disk.exists(DataFiles.partialRemoval(root))
+                || RestoreMarker.find(root) != null;
+    }
+
+    /** Among other files, a {@code raft} or {@code backup} may be anybody's. */
+    private boolean hasUnclaimedData() throws IOException {
+        List<Path> data = present(DataFiles.data(root));
+        if (!data.isEmpty() && !data.containsAll(FolderContent.of(root))) {
+            throw Reason.UNUSABLE_DIRECTORY.because(
+                    root + " has no " + DataFiles.IDENTITY + ", and has files that no node writes; nothing of it was"
+                            + " removed. Correct data_dir, or delete " + data.get(0) + " yourself");
+        }
+        return !data.isEmpty();
+    }
+
+    private @Nullable Path removeLocked(Mode mode) throws IOException {
+        if (FolderContent.isHalfMoved(root)) {
+            return FolderContent.moveInside(root);
+        }
+        boolean keeps = mode == Mode.MOVE_ASIDE || (mode == Mode.DELETE_IF_REPLICATED && !isPlainMember());
+        if (Disk.exists(DataFiles.partialRemoval(root))
+                || (keeps && !present(DataFiles.data(root)).isEmpty())) {
+            return moveAside();
+        }
+        for (Path identity : present(DataFiles.identities(root))) {
+            move(identity, DataFiles.voided(identity));
+        }
+        delete(DataFiles.data(root));
+        delete(DataFiles.voidIdentities(root));
+        return null;
+    }
+
+    /** Whether each identity that is left says that this node has neither diverged nor been left out. */
+    private boolean isPlainMember() throws IOException {
+        List<Path> files = present(DataFiles.identities(root));
+        return !files.isEmpty() && files.stream().allMatch(this::isOfPlainMember);
+    }
+
+    private boolean isOfPlainMember(Path file) {
+        try {
+            NodeIdentity identity = IdentityFile.read(file).content();
+            return identity != null
+                    && (identity.state() == State.MEMBER || identity.state() == State.NEW)
+                    && identity.nodeId().equals(config.nodeId())
+                    && identity.clusterId().equals(config.clusterId());
+        } catch (IOException | Refusal e) {
+            return false; // it may have said anything
+        }
+    }
+
+    private Path moveAside() throws IOException {
+        Path moving = DataFiles.partialRemoval(root);
+        Disk.makeFolders(moving);
+        for (List<Path> names : List.of(DataFiles.identities(root), DataFiles.data(root))) {
+            for (Path path : present(names)) {
+                move(path, moving.resolve(path.getFileName()));
+            }
+        }
+        delete(DataFiles.voidIdentities(root));
+        Path aside = FolderContent.freeAside(root);
+        Disk.rename(moving, aside);
+        return aside;
+    }
+
+    private void move(Path from, Path to) throws IOException {
+        Disk.rename(from, to);
+        Disk.sync(root);
+        afterStep.run();
+    }
+
+    private void delete(List<Path> names) throws IOException {
+        for (Path path : present(names)) {
+            Disk.deleteTree(path);
+            afterStep.run();
+        }
+        Disk.sync(root);
+    }
+
+    /** In the order of the names. */
+    private List<Path> present(List<Path> names) throws IOException {
+        List<Path> all = Disk.exists(root) ? Disk.list(root) : List.of();
+        return names.stream().filter(all::contains).toList();
+    }
+}
