@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
             CertsCommand.class,
             DebugCommand.class,
             CompletionCommand.class,
+            ClusterScriptCommand.class,
             TrainingCommand.class
         },
         mixinStandardHelpOptions = true,

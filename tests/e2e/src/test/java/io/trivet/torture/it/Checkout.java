@@ -30,7 +30,7 @@ record Checkout(Path root, List<Integer> ports) {
 
     /**
      * One in which {@code java}, {@code curl} and {@code ps} are played: java prints its arguments, or holds a data folder as a node
-     * does; every node answers; ps knows of nobody.
+     * does; every node answers; ps knows of nobody. Only what bin/cluster asks about files goes to the real Trivet.
      */
     static Checkout withPlayers(Path root) throws IOException {
         Checkout checkout = of(root);
@@ -41,6 +41,10 @@ record Checkout(Path root, List<Integer> ports) {
         checkout.player("java", """
                 case " $* " in
                   " -version ") echo 'openjdk version "17.0.1" 2021-10-19' >&2 ;;
+                  *" cluster-script "*)
+                    while [ "$1" != cluster-script ]; do shift; done
+                    JAVA_HOME='JDK' exec 'PROJECT/bin/trivet' "$@" ;;
+                  *" member list "*) printf 'node%s voter\\n' ${MEMBERS:-1 2 3} ;;
                   *" server "*)
                     node=$(basename "${@: -1}" .yaml)
                     mkdir -p "data/$node/store"
@@ -51,7 +55,8 @@ record Checkout(Path root, List<Integer> ports) {
                     read -r < "data/$node/end" ;;
                   *) printf '%s\\n' "$@" ;;
                 esac
-                """);
+                """.replace("JDK", System.getProperty("java.home"))
+                .replace("PROJECT", ProjectRoot.find().folder().toString()));
         checkout.player("curl", "echo \"$*\" >> curl.log\nprintf '\\n200'\n");
         checkout.player("ps", "exit 1\n");
         return checkout;

@@ -8,6 +8,7 @@ import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -76,56 +77,61 @@ class ClusterCommandIT {
         }
     }
 
-    /** Each file has a state, is missing, is corrupt, or cannot be read. */
+    /** {@code DataRemovalTest} has the other identities. */
     @ParameterizedTest
     @Tag("release:scripts")
-    @CsvSource({
-        "member,     member,   raft store, false",
-        "member,     missing,  raft store, false",
-        "missing,    member,   raft store, false",
-        "missing,    missing,  '',         false",
-        "diverged,   diverged, raft store, true",
-        "diverged,   diverged, store,      true",
-        "missing,    diverged, raft store, true",
-        "missing,    left_out, raft store, true",
-        "divergex,   diverged, raft store, true",
-        "unreadable, diverged, raft store, true",
-        "divergex,   missing,  raft store, true",
-        "unreadable, missing,  raft store, true",
-        "missing,    missing,  raft store, true"
-    })
-    void when_aNodeIsReplaced_then_onlyTheDataOfAPlainMemberIsDeleted(
-            String identity, String copy, String directories, boolean isKept) throws IOException {
+    @CsvSource({"member, 1 2 3, false", "diverged, 1 2 3, true", "member, 2 3, true"})
+    void when_aNodeIsReplaced_then_onlyTheDataOfAPlainMemberIsDeleted(String state, String members, boolean isKept)
+            throws IOException {
         checkout = Checkout.withPlayers(root);
-        checkout.player("java", """
-                case " $* " in
-                  " -version ") echo 'openjdk version "17.0.1" 2021-10-19' >&2 ;;
-                  *" member list "*) printf 'node%s voter\\n' 1 2 3 ;;
-                esac
-                """);
-        Path data = Files.createDirectories(root.resolve("data/node1"));
-        writeIdentity(data.resolve("node.json"), identity);
-        writeIdentity(data.resolve("node.json.copy"), copy);
-        for (String directory : directories.split(" ", -1)) {
-            Files.createDirectories(data.resolve(directory));
-        }
-        List<String> before = names(data);
+        Path data = root.resolve("data/node1");
+        Files.createDirectories(data.resolve("raft"));
+        Files.createDirectories(data.resolve("store.incoming"));
+        Files.writeString(data.resolve("node.json"), """
+                {"format": 3, "node_id": "node1", "cluster_id": "trivet-local", "instance": "1", "origin": "empty", "state": "%s"}
+                """.formatted(state));
 
-        assertSays(0, isKept ? "moved the data of node1" : "removed the data of node1", cluster("replace", "node1"));
+        Tool replace = checkout.run(Map.of("MEMBERS", members), "bin/cluster", "replace", "node1");
 
-        List<String> left = names(data);
-        assertEquals(isKept ? 1 : 0, left.size(), left::toString);
+        assertSays(0, isKept ? "moved the data of node1 to data/node1/aside-" : "removed the data of node1", replace);
+        assertFalse(Files.exists(data.resolve("store.incoming")));
+        List<String> asides =
+                names(data).stream().filter(name -> name.startsWith("aside-")).toList();
+        assertEquals(isKept ? 1 : 0, asides.size());
         if (isKept) {
-            assertEquals(before, names(data.resolve(left.get(0))));
+            assertEquals(List.of("node.json", "raft", "store.incoming"), names(data.resolve(asides.get(0))));
         }
     }
 
-    private static void writeIdentity(Path file, String state) throws IOException {
-        if (state.equals("unreadable")) {
-            Files.createDirectory(file); // root can read any file
-        } else if (!state.equals("missing")) {
-            Files.writeString(file, "{\n  \"state\" : \"" + state + "\"\n}");
-        }
+    @Test
+    @Tag("release:scripts")
+    void when_theDataDirectoryIsNoNodes_then_itIsNotWiped() throws IOException {
+        checkout = Checkout.withPlayers(root);
+        Path file = root.resolve("conf/node1.yaml");
+        Files.writeString(file, Files.readString(file).replace("data/node1", "."));
+        Path sources = Files.createDirectories(root.resolve("raft/src"));
+
+        assertSays(1, "has files that no node writes", cluster("wipe"));
+
+        assertTrue(Files.exists(sources));
+    }
+
+    @ParameterizedTest
+    @Tag("release:scripts")
+    @CsvSource({"conf/node1.yaml, there is no conf/node1.yaml", "cli/target/lib/trivet.jar, nothing is built"})
+    void when_theConfigurationOrTheBuildIsGone_then_nodesCanStillBeStopped(String file, String cause)
+            throws IOException {
+        checkout = Checkout.withPlayers(root);
+        Process byHand = startByHand(checkout);
+        cluster("start").checked();
+        Files.delete(root.resolve(file));
+
+        assertSays(1, cause, cluster("wipe"));
+        assertSays(0, "killed node3", cluster("kill", "node3"));
+        assertEquals(
+                "cluster: node1 has stopped\ncluster: node2 has stopped\n",
+                cluster("stop").checked().output());
+        assertFalse(byHand.isAlive());
     }
 
     private static List<String> names(Path directory) throws IOException {
@@ -209,22 +215,25 @@ class ClusterCommandIT {
         checkout = Checkout.withPlayers(root);
         int raft = checkout.ports().get(0);
         int http = checkout.ports().get(3);
+        List<String> directories = List.of("data/of 'ä'", "data/of2", "data/\"of\"\n3\n");
         configure("node1", """
-                data_dir: "data/of 1"  # a volume
+                \uFEFFdata_dir: "data/of 'ä'"  # a volume
+                node_id: node1
                 members: [{id: node1, raft: "[::1]:%d", http: '[::1]:%d'}]
                 """.formatted(raft, http));
         configure("node2", """
+                node_id: node2
                 http:
                   listen: 0.0.0.0:1
                 members:
                 # - {id: node2, raft: other:1, http: other:2}
-                - http:\t"[::1]:%d" # for clients
+                - http: "[::1]:%d" # for clients
                   id: 'node2'
                   raft: "[::1]:%d"
                 data_dir: data/of2
                 """.formatted(http, raft).replace("\n", "\r\n"));
         configure("node3", """
-                {"data_dir": "data/of3", "members": [
+                {"node_id": "node3", "data_dir": "data/\\"of\\"\\n3\\n", "members": [
                   {"id": "node1", "raft": "other:1", "http": "other:2"},
                   {"id":"node3","raft":"[::1]:%d","http":"[::1]:%d"}]}
                 """.formatted(raft, http));
@@ -236,18 +245,19 @@ class ClusterCommandIT {
         }
         cluster("stop").checked();
 
-        for (String folder : List.of("data/of 1", "data/of2", "data/of3")) {
+        for (String folder : directories) {
             Files.createDirectories(root.resolve(folder).resolve("raft/log"));
             Files.createDirectories(root.resolve(folder).resolve("lost+found"));
         }
         cluster("wipe").checked();
-        for (String folder : List.of("data/of 1", "data/of2", "data/of3")) {
-            assertEquals(
-                    List.of("lost+found"), List.of(root.resolve(folder).toFile().list()));
+        for (String folder : directories) {
+            assertEquals(List.of("LOCK", "lost+found"), names(root.resolve(folder)));
         }
 
         configure("node2", "members: *all\n");
-        assertSays(1, "conf/node2.yaml does not list the raft address of node2", cluster("start"));
+        assertSays(1, "it is not YAML", cluster("start"));
+        Files.copy(root.resolve("conf/node1.yaml"), root.resolve("conf/node2.yaml"), StandardCopyOption.REPLACE_EXISTING);
+        assertSays(1, "conf/node2.yaml is for the node node1", cluster("replace", "node2"));
     }
 
     @Test
