@@ -27,6 +27,7 @@ import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.page.PageHandler;
+import io.trivet.server.http.v1.WatchHandler;
 import io.trivet.server.http.websocket.WebSocketHandshake;
 import io.trivet.server.metrics.Metrics;
 import io.undertow.server.HttpHandler;

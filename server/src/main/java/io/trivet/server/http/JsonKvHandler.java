@@ -11,6 +11,7 @@ import io.trivet.server.http.message.ReadConditions;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
+import io.trivet.server.http.v1.KvHandler;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.KvRead;
 import io.trivet.statemachine.command.Command;

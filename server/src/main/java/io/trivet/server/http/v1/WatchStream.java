@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.http.answer.AnswerLimits;

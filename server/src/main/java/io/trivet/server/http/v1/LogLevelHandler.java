@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,19 +18,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/log-level}: the log levels of the node that is asked. */
-final class LogLevelHandler {
+public final class LogLevelHandler {
     private static final String CONFIGURED = "configured";
     private static final String DEFAULT_TTL = "1h";
 
     private final LogLevels levels;
     private final String nodeId;
 
-    LogLevelHandler(Scheduler scheduler, String nodeId) {
+    public LogLevelHandler(Scheduler scheduler, String nodeId) {
         this.levels = new LogLevels(scheduler);
         this.nodeId = nodeId;
     }
 
-    CompletableFuture<Response> get(Request ignored) {
+    public CompletableFuture<Response> get(Request ignored) {
         ObjectNode body = Json.object().put("node", nodeId);
         ArrayNode loggers = body.putArray("loggers");
         levels.all().forEach(level -> add(loggers.addObject(), level));
@@ -45,7 +45,7 @@ final class LogLevelHandler {
         }
     }
 
-    CompletableFuture<Response> put(Request request) {
+    public CompletableFuture<Response> put(Request request) {
         JsonObject json = JsonObject.parse(request.body());
         json.requireOnly(Set.of("level", "logger", "ttl"));
         String level = json.requiredText("level");

@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.trivet.server.auth.Authorization;
@@ -28,19 +28,19 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code GET /v1/locks}: the locks and elections of both APIs that the token may read, with their holders and waiters. */
-final class LockListHandler {
-    static final String PATH = "/v1/locks";
+public final class LockListHandler {
+    public static final String PATH = "/v1/locks";
 
     /** Enough for about 100,000 small records that expire, wherever their keys are. */
     private static final long MAX_ROWS = 1_000_000;
 
     private final ListService lists;
 
-    LockListHandler(ListService lists) {
+    public LockListHandler(ListService lists) {
         this.lists = lists;
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         Parameters parameters = request.parameters();
         int most = request.limits().maxPageEntries();
         int limit = (int) ListHandler.limit(parameters, most, Math.min(most, ListHandler.DEFAULT_LIMIT));

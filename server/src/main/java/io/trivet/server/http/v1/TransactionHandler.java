@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
@@ -24,19 +24,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** {@code POST /v1/txn}, and the writes that are short forms of a transaction with one operation. */
-final class TransactionHandler {
+public final class TransactionHandler {
     /** As many as one revision may have. */
     private static final int MAX_DELETED = 100_000;
 
     private final KeyValueService keys;
     private final ClientWrites writes;
 
-    TransactionHandler(KeyValueService keys, ClientWrites writes) {
+    public TransactionHandler(KeyValueService keys, ClientWrites writes) {
         this.keys = keys;
         this.writes = writes;
     }
 
-    CompletableFuture<Response> transact(Request request) {
+    public CompletableFuture<Response> transact(Request request) {
         Command.Transaction transaction = TransactionJson.parse(request);
         if (!transaction.isWrite()) {
             request.setOnlyReads();
@@ -62,7 +62,7 @@ final class TransactionHandler {
     }
 
     /** {@code DELETE /v1/kv}: deletes all records of a range, at one revision. */
-    CompletableFuture<Response> deleteRange(Request request) {
+    public CompletableFuture<Response> deleteRange(Request request) {
         KeyRange range = ListHandler.range(request.parameters());
         if (range.start().length == 0 && range.end() == null) { // otherwise an unset shell variable could empty a store
             throw ErrorAnswers.badRequest(
@@ -81,7 +81,7 @@ final class TransactionHandler {
      * {@code POST /v1/kv/{prefix}}: writes a record at a new key; such keys sort in the order in which they were
      * written.
      */
-    CompletableFuture<Response> append(Request request) {
+    public CompletableFuture<Response> append(Request request) {
         Operation append = new Operation.Append(
                 request.prefix(), request.body(), KvHandler.contentType(request), Lifetimes.of(request));
         return run(request, one(append), (done, headers) -> {

@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.folder.Formation;
@@ -17,22 +17,22 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes the members that answer a cluster of their own, or says what that would do. */
-final class TakeoverHandler {
+public final class TakeoverHandler {
     private static final String LOST = "lost";
 
     private final ClusterService cluster;
 
-    TakeoverHandler(ClusterService cluster) {
+    public TakeoverHandler(ClusterService cluster) {
         this.cluster = cluster;
     }
 
-    CompletableFuture<Response> plan(Request request) {
+    public CompletableFuture<Response> plan(Request request) {
         request.expectToLast();
         return cluster.planTakeover(request.authorization().token())
                 .thenApply(planned -> Response.json(200, Map.of(), planned(planned)));
     }
 
-    CompletableFuture<Response> takeOver(Request request) {
+    public CompletableFuture<Response> takeOver(Request request) {
         JsonObject body = JsonObject.parse(request.body());
         body.requireOnly(Set.of(LOST));
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));

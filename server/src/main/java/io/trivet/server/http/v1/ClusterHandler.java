@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,18 +26,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The state of the node and of its cluster, and changes of the members and the leader. */
-final class ClusterHandler {
+public final class ClusterHandler {
     private static final String OBSERVER = "observer";
 
     private final ClusterService cluster;
     private final MonitorHandler monitor;
 
-    ClusterHandler(ClusterService cluster, MonitorHandler monitor) {
+    public ClusterHandler(ClusterService cluster, MonitorHandler monitor) {
         this.cluster = cluster;
         this.monitor = monitor;
     }
 
-    CompletableFuture<Response> status(Request request) {
+    public CompletableFuture<Response> status(Request request) {
         return cluster.status().thenApply(status -> Response.json(200, Map.of(), body(status)));
     }
 
@@ -98,12 +98,12 @@ final class ClusterHandler {
         }
     }
 
-    CompletableFuture<Response> check(Request request) {
+    public CompletableFuture<Response> check(Request request) {
         return cluster.check(request.timeout())
                 .thenApply(index -> Response.json(202, Map.of(), Json.object().put("index", index)));
     }
 
-    CompletableFuture<Response> addMember(Request request) {
+    public CompletableFuture<Response> addMember(Request request) {
         JsonObject member = JsonObject.parse(request.body());
         member.requireOnly(Set.of("id", "raft", "http", OBSERVER));
         String id = member.requiredText("id");
@@ -118,7 +118,7 @@ final class ClusterHandler {
         });
     }
 
-    CompletableFuture<Response> changeMember(Request request) {
+    public CompletableFuture<Response> changeMember(Request request) {
         String id = new String(request.key(), StandardCharsets.UTF_8);
         JsonObject wanted = JsonObject.parse(request.body());
         wanted.requireOnly(Set.of(OBSERVER));
@@ -131,12 +131,12 @@ final class ClusterHandler {
                         Response.json(200, Map.of(), Json.object().put("id", id).put(OBSERVER, observes)));
     }
 
-    CompletableFuture<Response> removeMember(Request request) {
+    public CompletableFuture<Response> removeMember(Request request) {
         String id = new String(request.key(), StandardCharsets.UTF_8);
         return cluster.removeMember(id, request.timeout()).thenApply(done -> Response.empty(204, Map.of()));
     }
 
-    CompletableFuture<Response> transfer(Request request) {
+    public CompletableFuture<Response> transfer(Request request) {
         String to = JsonFields.parse(request.body(), "to").text("to");
         request.setSubjects(() -> List.of(Subject.ofMember(to)));
         return cluster.transferLeadership(to, request.timeout())

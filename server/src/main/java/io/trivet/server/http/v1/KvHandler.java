@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/kv/{key}}: records as raw bytes. */
-final class KvHandler {
+public final class KvHandler {
     private static final String DEFAULT_CONTENT_TYPE = "application/octet-stream";
 
     /** A client that may write a value could otherwise store a page, whose scripts would have the origin of {@code /ui/} and so its tokens. */
@@ -41,13 +41,13 @@ final class KvHandler {
     private final WaitService waits;
     private final ClientWrites writes;
 
-    KvHandler(KeyValueService keys, WaitService waits, ClientWrites writes) {
+    public KvHandler(KeyValueService keys, WaitService waits, ClientWrites writes) {
         this.keys = keys;
         this.waits = waits;
         this.writes = writes;
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         ReadConditions conditions = ReadConditions.of(request);
         ReadOptions options = request.readOptions();
         Duration wait = request.maxWait(options);
@@ -81,7 +81,7 @@ final class KvHandler {
     }
 
     /** The headers of every answer to a read. */
-    static Map<String, String> readHeaders(KvRead read) {
+    public static Map<String, String> readHeaders(KvRead read) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Kv-Revision", String.valueOf(read.revision()));
         KeyRecord record = read.record();
@@ -114,13 +114,13 @@ final class KvHandler {
         }
     }
 
-    CompletableFuture<Response> put(Request request) {
+    public CompletableFuture<Response> put(Request request) {
         Command put = new Command.Put(
                 request.key(), request.body(), contentType(request), condition(request), Lifetimes.of(request));
         return writes.write(request, put).thenApply(outcome -> written(outcome, request));
     }
 
-    CompletableFuture<Response> delete(Request request) {
+    public CompletableFuture<Response> delete(Request request) {
         Command delete = new Command.Delete(request.key(), condition(request));
         return writes.write(request, delete).thenApply(outcome -> written(outcome, request));
     }

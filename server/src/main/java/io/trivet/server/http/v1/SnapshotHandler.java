@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Services;
@@ -17,17 +17,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/snapshot}: the whole store as one file. */
-final class SnapshotHandler {
+public final class SnapshotHandler {
     private final BackupService backups;
     private final AnswerLimits limits;
 
     /** @param idleTimeout how long a client may take nothing */
-    SnapshotHandler(Services services, Duration idleTimeout) {
+    public SnapshotHandler(Services services, Duration idleTimeout) {
         this.backups = services.backups();
         this.limits = AnswerLimits.ofBackup(services.scheduler(), idleTimeout);
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         Consistency consistency = request.readOptions().consistency();
         Authorization authorization = request.authorization();
         return backups.begin(consistency, request.timeout())

@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Services;
@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/watch}: changes as they come. */
-final class WatchHandler {
+public final class WatchHandler {
     private static final String EVENTS = "text/event-stream";
     private static final Set<Integer> WILL_PASS = Set.of(429, 503, 504);
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
@@ -47,7 +47,7 @@ final class WatchHandler {
     private final AnswerLimits limits;
     private final Duration progressInterval;
 
-    WatchHandler(Services services, AnswerLimits limits) {
+    public WatchHandler(Services services, AnswerLimits limits) {
         this.watches = services.watches();
         this.keys = services.keys();
         this.limits = limits;
@@ -55,7 +55,7 @@ final class WatchHandler {
         this.progressInterval = half.compareTo(MAX_PROGRESS_INTERVAL) < 0 ? half : MAX_PROGRESS_INTERVAL;
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         Parameters parameters = request.parameters();
         boolean lines = ListHandler.acceptsLines(request);
         WatchFormat format = new WatchFormat(
@@ -151,7 +151,7 @@ final class WatchHandler {
      * A browser's {@code EventSource} comes back by itself, but never after a status other than 200. So what will pass is sent to it as
      * an empty stream.
      */
-    static Response forBrowser(HttpServerExchange exchange, Response response) {
+    public static Response forBrowser(HttpServerExchange exchange, Response response) {
         boolean passes = WILL_PASS.contains(response.status());
         return passes && acceptsEventsAlone(exchange)
                 ? new Response(200, Map.of("X-Accel-Buffering", "no"), EVENTS, RETRY)

@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -37,7 +37,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/kv}: the records of a range. */
-final class ListHandler {
+public final class ListHandler {
     static final String LINES = "application/x-ndjson";
 
     /** Not with a quality of 0, which refuses the type. */
@@ -64,11 +64,11 @@ final class ListHandler {
 
     private final ListService lists;
 
-    ListHandler(ListService lists) {
+    public ListHandler(ListService lists) {
         this.lists = lists;
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         boolean lines = acceptsLines(request);
         Parameters parameters = request.parameters();
         String cursor = parameters.text("cursor");

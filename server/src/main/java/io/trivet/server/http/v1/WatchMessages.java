@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;

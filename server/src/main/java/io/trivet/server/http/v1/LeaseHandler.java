@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,8 +33,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/leases}: what records end with. */
-final class LeaseHandler {
-    static final String PATH = "/v1/leases";
+public final class LeaseHandler {
+    public static final String PATH = "/v1/leases";
     private static final String KEEPALIVE = "/keepalive";
 
     private final KeyValueService keys;
@@ -43,14 +43,14 @@ final class LeaseHandler {
     private final ClientWrites writes;
 
     /** @param lists has the threads that send long answers */
-    LeaseHandler(KeyValueService keys, LeaseService leases, ListService lists, ClientWrites writes) {
+    public LeaseHandler(KeyValueService keys, LeaseService leases, ListService lists, ClientWrites writes) {
         this.keys = keys;
         this.writes = writes;
         this.leases = leases;
         this.lists = lists;
     }
 
-    CompletableFuture<Response> grant(Request request) {
+    public CompletableFuture<Response> grant(Request request) {
         String ttl = JsonFields.parse(request.body(), "ttl").text("ttl");
         Command grant = new Command.GrantLease(Lifetimes.ttlMillis("ttl", ttl), ttl);
         return write(request, grant, (outcome, headers) -> {
@@ -62,7 +62,7 @@ final class LeaseHandler {
     }
 
     /** {@code POST /v1/leases/{id}/keepalive}. */
-    CompletableFuture<Response> keepAlive(Request request) {
+    public CompletableFuture<Response> keepAlive(Request request) {
         String path = new String(request.key(), StandardCharsets.UTF_8);
         if (!path.endsWith(KEEPALIVE)) {
             throw ErrorAnswers.noSuchRoute(PATH + "/" + path);
@@ -74,7 +74,7 @@ final class LeaseHandler {
         });
     }
 
-    CompletableFuture<Response> end(Request request) {
+    public CompletableFuture<Response> end(Request request) {
         return write(request, new Command.EndLease(id(request)), (outcome, headers) -> {
             headers.put("Kv-Deleted", String.valueOf(((Outcome.RecordsDeleted) outcome).records()));
             return Response.empty(204, headers);
@@ -93,7 +93,7 @@ final class LeaseHandler {
         });
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         long id = id(request);
         return writes.requireReadOfLease(request, id)
                 .thenCompose(allowed -> leases.lease(id, request.timeout(), request.executor()))
@@ -184,7 +184,7 @@ final class LeaseHandler {
     }
 
     /** However many there are, they are read and sent some at a time. */
-    CompletableFuture<Response> list(Request request) {
+    public CompletableFuture<Response> list(Request request) {
         return leases.leases(request.timeout(), request.executor()).thenApply(first -> inParts(new AllInParts(first)));
     }
 

@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorAnswers;
@@ -30,8 +30,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/locks/{key}}: records that only one can create, and that the next gets when they are deleted. */
-final class LockHandler {
-    static final String PATH = "/v1/locks/";
+public final class LockHandler {
+    public static final String PATH = "/v1/locks/";
 
     /** Stands for the ticket in the digest of a request, because the ticket is made from this digest. */
     private static final byte[] UNKNOWN_TICKET = new byte[1];
@@ -40,13 +40,13 @@ final class LockHandler {
     private final LockService locks;
     private final ClientWrites writes;
 
-    LockHandler(KeyValueService keys, LockService locks, ClientWrites writes) {
+    public LockHandler(KeyValueService keys, LockService locks, ClientWrites writes) {
         this.keys = keys;
         this.writes = writes;
         this.locks = locks;
     }
 
-    CompletableFuture<Response> lock(Request request) {
+    public CompletableFuture<Response> lock(Request request) {
         byte[] key = request.key();
         LockJson asked = LockJson.parse(request);
         WaitingClient client = request.waitingClient();
@@ -89,7 +89,7 @@ final class LockHandler {
                 .array();
     }
 
-    CompletableFuture<Response> renew(Request request) {
+    public CompletableFuture<Response> renew(Request request) {
         byte[] key = request.key();
         String ttl = request.body().length == 0
                 ? ""
@@ -130,7 +130,7 @@ final class LockHandler {
         });
     }
 
-    CompletableFuture<Response> unlock(Request request) {
+    public CompletableFuture<Response> unlock(Request request) {
         Command unlock = LockService.unlock(request.key(), request.fencingToken());
         return writes.write(request, unlock).thenApply(ended -> {
             Map<String, String> headers = new LinkedHashMap<>();
