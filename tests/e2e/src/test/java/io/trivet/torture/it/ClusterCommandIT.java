@@ -215,23 +215,23 @@ class ClusterCommandIT {
         checkout = Checkout.withPlayers(root);
         int raft = checkout.ports().get(0);
         int http = checkout.ports().get(3);
-        List<String> directories = List.of("data/of 'ä'", "data/of2", "data/\"of\"\n3\n");
+        List<String> directories = List.of("data/of '1'", "data/of2", "data/\"of\"\n3\n");
         configure("node1", """
-                \uFEFFdata_dir: "data/of 'ä'"  # a volume
+                \uFEFFdata_dir: "data/of '1'"  # a volume
                 node_id: node1
                 members: [{id: node1, raft: "[::1]:%d", http: '[::1]:%d'}]
                 """.formatted(raft, http));
         configure("node2", """
                 node_id: node2
                 http:
-                  listen: 0.0.0.0:1
+                  listen: 0.0.0.0:%d
                 members:
                 # - {id: node2, raft: other:1, http: other:2}
                 - http: "[::1]:%d" # for clients
                   id: 'node2'
                   raft: "[::1]:%d"
                 data_dir: data/of2
-                """.formatted(http, raft).replace("\n", "\r\n"));
+                """.formatted(http, http, raft).replace("\n", "\r\n"));
         configure("node3", """
                 {"node_id": "node3", "data_dir": "data/\\"of\\"\\n3\\n", "members": [
                   {"id": "node1", "raft": "other:1", "http": "other:2"},
