@@ -249,7 +249,7 @@ public final class Restore {
             return 0;
         }
         try {
-            return new StoppedNode(root, work(), version).revision(old);
+            return new StoppedNode(root, work(), version, false).revision(old);
         } catch (BackupException e) { // its log may be why there is a restore
             return storedRevision(old);
         }

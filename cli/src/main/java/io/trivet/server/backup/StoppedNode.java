@@ -41,12 +41,8 @@ public final class StoppedNode implements Source {
      * @param work a folder for the copy; it is created here, and deleted at the end. Best on the data folder's file
      *     system
      * @param version of this software, written into the backup
+     * @param salvages whether a corrupt or missing log is read as far as it can be; otherwise it is refused
      */
-    public StoppedNode(Path dataDir, Path work, String version) {
-        this(dataDir, work, version, false);
-    }
-
-    /** @param salvages whether a corrupt or missing log is read as far as it can be; otherwise it is refused */
     public StoppedNode(Path dataDir, Path work, String version, boolean salvages) {
         this.salvages = salvages;
         this.dataDir = dataDir;

@@ -175,11 +175,6 @@ public record NodeConfig(
         public Tls {
             allowedNames = List.copyOf(allowedNames);
         }
-
-        /** Allows any name. */
-        public Tls(Path certificate, Path key, @Nullable Path authorities, boolean isOptional) {
-            this(certificate, key, authorities, isOptional, List.of());
-        }
     }
 
     /**

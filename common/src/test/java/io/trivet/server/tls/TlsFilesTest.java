@@ -38,7 +38,7 @@ class TlsFilesTest {
         certificate = folder.resolve("tls.crt");
         key = folder.resolve("tls.key");
         issue("old").write(certificate, key);
-        files = TlsFiles.open("http.tls", new NodeConfig.Tls(certificate, key, null, false), () -> now);
+        files = TlsFiles.open("http.tls", new NodeConfig.Tls(certificate, key, null, false, List.of()), () -> now);
     }
 
     @AfterEach
@@ -116,7 +116,7 @@ class TlsFilesTest {
     private void openForMembers(CertificateAuthority known) throws Exception {
         Path authorities = folder.resolve("ca.crt");
         known.own().write(authorities, folder.resolve("ca.key"));
-        files = TlsFiles.open("raft.tls", new NodeConfig.Tls(certificate, key, authorities, false), () -> now);
+        files = TlsFiles.open("raft.tls", new NodeConfig.Tls(certificate, key, authorities, false, List.of()), () -> now);
     }
 
     private void assertKept(CertificateAuthority.Credential renewed, String reason) throws Exception {

@@ -60,18 +60,6 @@ public final class KeyValueService {
     /** The newest revision that this node has told a client of a write. A follower's store reaches it a moment later. */
     private final AtomicLong acknowledged = new AtomicLong();
 
-    /** Serves a store to callers that have no limit on responses. */
-    public KeyValueService(
-            Scheduler scheduler,
-            ReplicatedLog log,
-            Store store,
-            Executor workers,
-            int maxReads,
-            FatalErrorHandler fatal,
-            Metrics metrics) {
-        this(scheduler, log, store, workers, maxReads, bytes -> true, fatal, metrics);
-    }
-
     /**
      * Serves a store.
      *

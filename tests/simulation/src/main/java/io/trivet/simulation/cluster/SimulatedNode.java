@@ -49,7 +49,7 @@ public final class SimulatedNode {
                 log,
                 store,
                 workers,
-                MOST,
+                MOST, bytes -> true,
                 (message, cause) -> {
                     throw new IllegalStateException(message, cause);
                 },
