@@ -1,10 +1,9 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.ExitCode;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolderException;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.server.folder.DataRemoval;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ final class ClusterScriptCommand {
     void removeData(
             @Option(names = "--mode", required = true) DataRemoval.Mode mode,
             @Parameters(paramLabel = "FILE", arity = "1..*") List<Path> files)
-            throws ConfigException, DataFolderException {
+            throws ConfigException {
         Main.logOnlyWarnings();
         PrintWriter out = spec.commandLine().getOut();
         for (Path file : files) {
@@ -63,7 +62,8 @@ final class ClusterScriptCommand {
             Path aside = DataRemoval.of(config).remove(mode);
             if (aside != null) {
                 out.println("cluster: moved the data of " + config.nodeId() + " to "
-                        + config.dataDir().resolve(aside.getFileName()) + ": it may have writes that the cluster lacks");
+                        + config.dataDir().resolve(aside.getFileName())
+                        + ": it may have writes that the cluster lacks");
             } else if (mode != DataRemoval.Mode.DELETE) {
                 out.println("cluster: removed the data of " + config.nodeId());
             }

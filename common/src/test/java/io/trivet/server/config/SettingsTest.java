@@ -102,7 +102,12 @@ class SettingsTest {
                         Duration.ofSeconds(14),
                         140,
                         List.of("https://app.example.org", "http://localhost:3000"),
-                        new Tls(Path.of("tls/http.crt"), Path.of("tls/http.key"), Path.of("tls/clients.crt"), true, List.of())),
+                        new Tls(
+                                Path.of("tls/http.crt"),
+                                Path.of("tls/http.key"),
+                                Path.of("tls/clients.crt"),
+                                true,
+                                List.of())),
                 new Raft(
                         new Address("0.0.0.0", 7002),
                         Duration.ofMillis(250),

@@ -116,7 +116,8 @@ class TlsFilesTest {
     private void openForMembers(CertificateAuthority known) throws Exception {
         Path authorities = folder.resolve("ca.crt");
         known.own().write(authorities, folder.resolve("ca.key"));
-        files = TlsFiles.open("raft.tls", new NodeConfig.Tls(certificate, key, authorities, false, List.of()), () -> now);
+        files = TlsFiles.open(
+                "raft.tls", new NodeConfig.Tls(certificate, key, authorities, false, List.of()), () -> now);
     }
 
     private void assertKept(CertificateAuthority.Credential renewed, String reason) throws Exception {

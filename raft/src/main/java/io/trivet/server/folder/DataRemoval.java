@@ -96,7 +96,7 @@ public final class DataRemoval {
                 || RestoreMarker.find(root) != null;
     }
 
-    /** Among other files, a {@code raft} or {@code backup} may be anybody's. */
+    /** Among other files, a {@code raft} or {@code backup} may belong to another program. */
     private boolean hasUnclaimedData() throws IOException {
         List<Path> data = present(DataFiles.data(root));
         if (!data.isEmpty() && !data.containsAll(FolderContent.of(root))) {

@@ -49,7 +49,14 @@ class OpenAccessTest {
         };
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         KeyValueService keys = new KeyValueService(
-                new ManualScheduler(), log, store, Runnable::run, 10, bytes -> true, (message, cause) -> {}, new Metrics());
+                new ManualScheduler(),
+                log,
+                store,
+                Runnable::run,
+                10,
+                bytes -> true,
+                (message, cause) -> {},
+                new Metrics());
         open = new OpenAccess(new TokenService(keys, store), false);
     }
 

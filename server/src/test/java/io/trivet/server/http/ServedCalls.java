@@ -25,7 +25,14 @@ public final class ServedCalls {
 
     static List<Route> routes() throws Exception {
         KeyValueService keys = new KeyValueService(
-                SystemScheduler.INSTANCE, null, null, Runnable::run, 1, bytes -> true, (message, cause) -> {}, new Metrics());
+                SystemScheduler.INSTANCE,
+                null,
+                null,
+                Runnable::run,
+                1,
+                bytes -> true,
+                (message, cause) -> {},
+                new Metrics());
         NodeConfig config = ConfigLoader.load(null, List.of());
         return Routes.of(
                 new Services(SystemScheduler.INSTANCE, keys, null, null, null, null, null, null, null, null),

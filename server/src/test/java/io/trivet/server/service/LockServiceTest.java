@@ -32,7 +32,14 @@ class LockServiceTest {
             AppliedLog log = new AppliedLog(store);
             Metrics metrics = new Metrics();
             KeyValueService keys = new KeyValueService(
-                    SystemScheduler.INSTANCE, log, store, Runnable::run, 1, bytes -> true, (message, cause) -> {}, metrics);
+                    SystemScheduler.INSTANCE,
+                    log,
+                    store,
+                    Runnable::run,
+                    1,
+                    bytes -> true,
+                    (message, cause) -> {},
+                    metrics);
             try (LockService locks =
                     new LockService(SystemScheduler.INSTANCE, keys, log, store, Runnable::run, 1, metrics)) {
                 LockRequest wanted = new LockRequest(TICKET, new byte[0], "", new Lifetime.Ttl(60_000), "60s");

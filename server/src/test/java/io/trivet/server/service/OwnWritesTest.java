@@ -79,7 +79,14 @@ class OwnWritesTest {
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             SlowLog log = new SlowLog();
             KeyValueService keys = new KeyValueService(
-                    SystemScheduler.INSTANCE, log, store, Runnable::run, 10, bytes -> true, (message, cause) -> {}, new Metrics());
+                    SystemScheduler.INSTANCE,
+                    log,
+                    store,
+                    Runnable::run,
+                    10,
+                    bytes -> true,
+                    (message, cause) -> {},
+                    new Metrics());
             Command write = new Command.Expire(List.of(), List.of());
             assertEquals(
                     7,

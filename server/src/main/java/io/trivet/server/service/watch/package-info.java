@@ -14,7 +14,7 @@
  *       allows it, or the node shuts down. If it requires a leader, it also fails when the node has had none for too long.
  * </ol>
  *
- * <p>This must hold: a watch delivers each change of its keys once and in order, or it fails; it never skips one. So whoever drops a
+ * <p>This must hold: a watch delivers each change of its keys once and in order, or it fails; it never skips one. So code that drops a
  * change from memory leaves the watch's position at or before that change, and the store delivers it.
  */
 @NullMarked

@@ -31,7 +31,14 @@ class EtcdWritesTest {
         try (Store store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             ManualScheduler clock = new ManualScheduler();
             KeyValueService keys = new KeyValueService(
-                    clock, new AppliedLog(store), store, Runnable::run, 1, bytes -> true, (message, cause) -> {}, new Metrics());
+                    clock,
+                    new AppliedLog(store),
+                    store,
+                    Runnable::run,
+                    1,
+                    bytes -> true,
+                    (message, cause) -> {},
+                    new Metrics());
             Queue<Runnable> tasks = new ArrayDeque<>();
             HttpServerExchange exchange = new HttpServerExchange(null);
             exchange.putAttachment(Request.THREAD, new TimedRequest(clock, tasks::add, 0));

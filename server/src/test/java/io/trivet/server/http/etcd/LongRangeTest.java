@@ -60,7 +60,14 @@ class LongRangeTest {
         store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store);
         KeyValueService keys = new KeyValueService(
-                SystemScheduler.INSTANCE, log, store, Runnable::run, 10, bytes -> true, (message, cause) -> {}, new Metrics());
+                SystemScheduler.INSTANCE,
+                log,
+                store,
+                Runnable::run,
+                10,
+                bytes -> true,
+                (message, cause) -> {},
+                new Metrics());
         lists = new ListService(SystemScheduler.INSTANCE, keys, store, 1);
         log.apply(IntStream.range(0, RECORDS).mapToObj(this::put).toList());
     }

@@ -126,7 +126,14 @@ class WatchServiceTest {
     void open() {
         store = Store.open(folder.resolve("store"), "test", SMALL);
         KeyValueService keys = new KeyValueService(
-                SystemScheduler.INSTANCE, log, store, Runnable::run, 100, bytes -> true, (message, cause) -> {}, metrics);
+                SystemScheduler.INSTANCE,
+                log,
+                store,
+                Runnable::run,
+                100,
+                bytes -> true,
+                (message, cause) -> {},
+                metrics);
         service = new WatchService(
                 SystemScheduler.INSTANCE,
                 keys,
@@ -317,7 +324,14 @@ class WatchServiceTest {
             throw new AssertionError("expected by this test");
         };
         KeyValueService keys = new KeyValueService(
-                SystemScheduler.INSTANCE, new Confirming(), store, Runnable::run, 100, bytes -> true, failing, new Metrics());
+                SystemScheduler.INSTANCE,
+                new Confirming(),
+                store,
+                Runnable::run,
+                100,
+                bytes -> true,
+                failing,
+                new Metrics());
         StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys);
         WatchRequest request =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 9);

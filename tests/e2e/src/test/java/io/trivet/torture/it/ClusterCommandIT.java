@@ -256,7 +256,8 @@ class ClusterCommandIT {
 
         configure("node2", "members: *all\n");
         assertSays(1, "it is not YAML", cluster("start"));
-        Files.copy(root.resolve("conf/node1.yaml"), root.resolve("conf/node2.yaml"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+                root.resolve("conf/node1.yaml"), root.resolve("conf/node2.yaml"), StandardCopyOption.REPLACE_EXISTING);
         assertSays(1, "conf/node2.yaml is for the node node1", cluster("replace", "node2"));
     }
 

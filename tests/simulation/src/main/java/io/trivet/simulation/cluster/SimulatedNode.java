@@ -49,7 +49,8 @@ public final class SimulatedNode {
                 log,
                 store,
                 workers,
-                MOST, bytes -> true,
+                MOST,
+                bytes -> true,
                 (message, cause) -> {
                     throw new IllegalStateException(message, cause);
                 },
