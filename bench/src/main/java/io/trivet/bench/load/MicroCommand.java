@@ -1,19 +1,27 @@
 package io.trivet.bench.load;
 
 import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.options.ToolCommand;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Unmatched;
 
 /**
  * {@code bin/bench micro}: runs the JMH benchmarks in the server's test tree. They run in their own JVMs, with the
  * options of a node, and keep their stores on the project's disk.
  */
-final class MicroCommand {
+@Command(name = "micro", customSynopsis = "bin/bench micro [PATTERN...] [OPTION...]", description = {
+ "Runs JMH microbenchmarks: applying, reading, encoding.",
+ "PATTERN is a regular expression for benchmark names; all benchmarks by default.",
+ "OPTION is one of JMH: -l lists the benchmarks, -prof gc measures allocation, -f 5 forks five JVMs."})
+final class MicroCommand implements ToolCommand {
 
     private static final List<String> NODE = List.of(
             "-XX:+IgnoreUnrecognizedVMOptions",
@@ -22,15 +30,12 @@ final class MicroCommand {
             "-XX:+UseSerialGC",
             "-Xmx512m");
 
-    private MicroCommand() {}
+    @Unmatched
+    private List<String> arguments = new ArrayList<>();
 
-    /**
-     * Runs the benchmarks; JMH prints the progress.
-     *
-     * @param arguments patterns of names, and options of JMH
-     * @return the exit code
-     */
-    static int run(List<String> arguments) throws IOException {
+    /** JMH prints the progress. */
+    @Override
+    public int run(PrintStream out) throws IOException, InterruptedException {
         Path root = ProjectRoot.find().folder();
         Path libraries = root.resolve("cli/target/lib");
         Path scratch = Files.createDirectories(root.resolve("data").resolve("micro"));
@@ -40,11 +45,7 @@ final class MicroCommand {
         command.addAll(List.of("-Djava.library.path=" + libraries.resolve("native"), "-Djava.io.tmpdir=" + scratch));
         command.addAll(List.of("-cp", classPath(root.resolve("server/target"), libraries), "org.openjdk.jmh.Main"));
         command.addAll(arguments);
-        try {
-            return new ProcessBuilder(command).inheritIO().start().waitFor() == 0 ? Bench.DONE : Bench.CANNOT_RUN;
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("it was interrupted", e);
-        }
+        return new ProcessBuilder(command).inheritIO().start().waitFor() == 0 ? CORRECT : CANNOT_RUN;
     }
 
     private static String classPath(Path build, Path libraries) {

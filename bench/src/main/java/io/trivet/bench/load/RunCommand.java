@@ -2,75 +2,118 @@ package io.trivet.bench.load;
 
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Generator;
+import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
 import io.trivet.bench.load.generator.LoadResult;
+import io.trivet.bench.load.generator.Mix;
+import io.trivet.bench.load.generator.Schedule;
 import io.trivet.bench.load.generator.Second;
 import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.measure.Measured;
+import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.bench.load.system.TrivetEndpoints;
+import io.trivet.torture.options.UsageException;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code bin/bench run}. */
-final class RunCommand {
+@Command(name = "run", description = "Generates load; starts its own cluster by default.")
+final class RunCommand extends Measurement {
 
-    private final RunOptions options;
-    private final PrintStream out;
+    @Option(names = "--workload", paramLabel = "W", description = "set, get, mixed (nine gets for each set), cas (conditional sets), list (pages of 100) or txn" + " (a compare and two puts)")
+    private Mix mix = Mix.MIXED;
 
-    RunCommand(RunOptions options, PrintStream out) {
-        this.options = options;
-        this.out = out;
+    @Option(names = "--clients", paramLabel = "1..10000", description = "how many clients, each with a connection and one request at a time")
+    private int clients = 64;
+
+    @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..1048576", description = "bytes of a value")
+    private int valueBytes = 256;
+
+    @Option(names = "--keys", paramLabel = "2..100000000", description = "how many keys of 16 bytes, preloaded and chosen uniformly")
+    private int keys = 100_000;
+
+    @Option(names = "--seconds", paramLabel = "1..86400", description = "how long to measure")
+    private Duration length = Duration.ofSeconds(30);
+
+    @Option(names = "--warm-up", paramLabel = "0..86400", description = "seconds of warm-up with the same load")
+    private Duration warmUp = Duration.ofSeconds(10);
+
+    @Option(names = "--rate", paramLabel = "1..1000000", description = "requests per second (open loop), each timed from when it was due; by default each client" + " sends its next request after the response (closed loop)")
+    private int rate;
+
+    @Option(names = "--consistency", paramLabel = "linearizable|stale", description = "of gets")
+    private String consistency = "linearizable";
+
+    @Option(names = "--endpoints", paramLabel = "URL", split = ",", converter = TrivetEndpoints.Address.class, description = "addresses such as http://127.0.0.1:8001; three nodes of its own by default. The keys" + " bench-0000000000 and so on are overwritten. For https:// the generator's JVM has to trust the CA:" + " TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE")
+    List<URI> endpoints = List.of();
+
+    @Option(names = "--tls", description = "its own nodes use TLS, for peers and clients")
+    private boolean tls;
+
+
+    RunCommand() {
+        super("bench");
     }
 
-    /**
-     * Runs the command.
-     *
-     * @return the exit code
-     * @throws IllegalStateException when the measurement is not possible
-     */
-    int run() throws IOException {
-        Files.createDirectories(options.report());
-        out.println(options.describe());
-        Ledger ledger = new Ledger(options.keyspace());
+    @Override
+    public void complete() {
+        if (tls && !endpoints.isEmpty()) {
+            throw new UsageException("--tls is for a cluster of its own, not for --endpoints");
+        }
+    }
+
+    @Override
+    protected boolean measure() throws IOException {
+        Files.createDirectories(report());
+        out.println(describe());
+        Keyspace keyspace = new Keyspace(keys, valueBytes);
+        Ledger ledger = new Ledger(keyspace);
         Measured measured;
         try (Target target = target();
                 Generator generator = generator(target, ledger)) {
-            LoadResult fill = generator.fill(options.keyspace().atOnce(), this::show);
+            LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
             out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
             measured = Measured.of(
                     target,
                     generator,
-                    seed -> Work.random(options.mix(), options.keyspace().keys(), seed),
-                    options.schedule(),
-                    options.warmUp(),
-                    options.length(),
+                    seed -> Work.random(mix, keys, seed),
+                    schedule(),
+                    warmUp,
+                    length,
                     this::show);
         }
         out.print(Summary.of(measured));
         List<String> violations = ledger.violations();
-        new Report(options.describe(), measured, violations).write(options.report());
-        out.println("report: " + options.report().resolve("report.html"));
+        new Report(describe(), measured, violations).write(report());
+        out.println("report: " + report().resolve("report.html"));
         violations.forEach(violation -> out.println("WRONG: " + violation));
         out.println(violations.isEmpty() ? "every answer was right" : "an answer was WRONG");
-        return violations.isEmpty() ? Bench.DONE : Bench.WRONG_ANSWER;
+        return violations.isEmpty();
     }
 
     private Target target() {
-        return options.endpoints().isEmpty()
-                ? TrivetCluster.start(options.report(), options.tls())
-                : new TrivetEndpoints(options.endpoints());
+        return endpoints.isEmpty()
+                ? TrivetCluster.start(report(), tls)
+                : new TrivetEndpoints(endpoints);
     }
 
     private Generator generator(Target target, Ledger ledger) {
-        boolean linearizable = options.linearizable();
+        boolean linearizable = isLinearizable();
         Connector connector =
                 target.interfaces(linearizable).values().iterator().next();
-        return new Generator(connector, options.clients(), ledger, linearizable);
+        return new Generator(connector, clients, ledger, linearizable);
+    }
+
+    private boolean isLinearizable() {
+        return consistency.equals("linearizable");
     }
 
     private void show(Second second) {
@@ -83,5 +126,24 @@ final class RunCommand {
                 second.p50(),
                 second.p99(),
                 second.longest());
+    }
+
+    private Schedule schedule() {
+        return rate == 0 ? Schedule.closedLoop() : Schedule.fixedRate(rate, clients);
+    }
+
+    /** Describes the run in one line. */
+    String describe() {
+        return String.format(
+                Locale.ROOT,
+                "%s%s%s, %d clients%s, %,d keys, values of %,d bytes, %d s",
+                mix,
+                isLinearizable() ? "" : " (stale)",
+                tls ? " over TLS" : "",
+                clients,
+                rate == 0 ? "" : String.format(Locale.ROOT, " at %,d calls a second", rate),
+                keys,
+                valueBytes,
+                length.toSeconds());
     }
 }

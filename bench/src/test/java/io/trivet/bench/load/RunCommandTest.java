@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.torture.options.CommandLines;
 import io.undertow.Undertow;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -107,7 +108,7 @@ class RunCommandTest {
                 "--report",
                 folder.toString());
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
-        return new RunCommand(RunOptions.parse(options), print).run();
+        return CommandLines.run(new RunCommand(), options, print, print);
     }
 
     private String told() {
@@ -116,14 +117,14 @@ class RunCommandTest {
 
     @Test
     void when_answersAreRight_then_itSaysSo() throws Exception {
-        assertEquals(Bench.DONE, run(), this::told);
+        assertEquals(RunCommand.CORRECT, run(), this::told);
         assertTrue(told().endsWith("every answer was right\n"), told());
     }
 
     @Test
     void when_oneBitIsWrong_then_theRunFails() throws Exception {
         lies = true;
-        assertEquals(Bench.WRONG_ANSWER, run(), this::told);
+        assertEquals(RunCommand.VIOLATION, run(), this::told);
         assertTrue(told().contains("bytes that were never written to it"), told());
     }
 }

@@ -4,9 +4,11 @@ import io.trivet.simulation.engine.Trace;
 import io.trivet.simulation.run.Simulation;
 import io.trivet.simulation.run.Step;
 import io.trivet.simulation.scenario.Scenarios;
-import io.trivet.torture.options.Arguments;
+import io.trivet.torture.options.CommandLines;
+import io.trivet.torture.options.ToolCommand;
 import io.trivet.torture.options.UsageException;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,64 +16,37 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code bin/simulate}. */
-public final class Simulate {
-    private static final int CORRECT = 0;
-    private static final int VIOLATION = 1;
-    private static final int CANNOT_RUN = 2;
+@Command(name = "bin/simulate", description = "Runs clusters in simulated time, one for each seed, until a check fails.", footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
+public final class Simulate implements ToolCommand {
     private static final int DEFAULT_RUNS = 1_000;
     private static final int MOST_SEEDS = 1_000_000_000;
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private static final String HELP = """
-            Usage: bin/simulate [OPTION…]          runs clusters in simulated time, one for each seed, until a check fails
-                   bin/simulate --seed N           replays the run with this seed
+    @Option(names = "--seed", paramLabel = "0..", description = "replays the run with this seed")
+    private @Nullable Long seed;
 
-              --seed N        the seed to replay
-              --from N        the seed of the first of many runs; random and printed by default
-              --runs N        how many runs; 1000 by default
-              --trace FILE    with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail
+    @Option(names = "--from", paramLabel = "0.." + (Long.MAX_VALUE - MOST_SEEDS), description = "the seed of the first of many runs; random and printed by default")
+    private @Nullable Long from;
 
-            Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.
-            """;
+    @Option(names = "--runs", paramLabel = "1.." + MOST_SEEDS, description = "how many runs; " + DEFAULT_RUNS + " by default")
+    private @Nullable Integer runs;
 
-    private Simulate() {}
+    @Option(names = "--trace", paramLabel = "FILE", description = "with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail")
+    private @Nullable Path trace;
+
+    Simulate() {}
 
     /** Runs a command line and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        System.exit(run(List.of(arguments)));
+        System.exit(CommandLines.run(new Simulate(), List.of(arguments), System.out, System.err));
     }
 
-    private static int run(List<String> arguments) {
-        if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.print(HELP);
-            return CORRECT;
-        }
-        try {
-            return run(new Arguments(arguments));
-        } catch (UsageException e) {
-            System.err.println("simulate: " + e.getMessage() + "; see bin/simulate --help");
-        } catch (UncheckedIOException | IOException e) {
-            System.err.println("simulate: it could not run: " + e.getMessage());
-        }
-        return CANNOT_RUN;
-    }
-
-    static int run(Arguments words) throws UsageException, IOException {
-        Long seed = null;
-        Long from = null;
-        Integer runs = null;
-        Path trace = null;
-        while (words.more()) {
-            switch (words.option()) {
-                case "--seed" -> seed = words.number(0, Long.MAX_VALUE);
-                case "--from" -> from = words.number(0, Long.MAX_VALUE - MOST_SEEDS);
-                case "--runs" -> runs = words.integer(1, MOST_SEEDS);
-                case "--trace" -> trace = Path.of(words.value());
-                default -> throw words.unknown();
-            }
-        }
+    @Override
+    public void complete() {
         if (trace != null && seed == null) {
             throw new UsageException("--trace needs --seed");
         } else if (seed != null && (from != null || runs != null)) {
@@ -79,13 +54,22 @@ public final class Simulate {
         } else if (trace != null && !canBeWritten(trace.toAbsolutePath())) {
             throw new UsageException("--trace cannot write " + trace);
         }
+    }
+
+    @Override
+    public int run(PrintStream out) throws IOException {
         try (Simulation simulation = new Simulation(Scenarios.ALL)) {
             return seed != null
-                    ? again(simulation, seed, trace)
-                    : many(
+                    ? again(out, simulation, seed, trace)
+                    : many(out, 
                             simulation,
                             from == null ? ThreadLocalRandom.current().nextInt(MOST_SEEDS) : from,
                             runs == null ? DEFAULT_RUNS : runs);
+        } catch (UncheckedIOException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            e.printStackTrace(); // a bug in the code that is simulated, or in the simulation
+            return VIOLATION;
         }
     }
 
@@ -95,38 +79,39 @@ public final class Simulate {
                 : Files.isWritable(file.resolveSibling(""));
     }
 
-    private static int many(Simulation simulation, long from, int runs) {
-        System.out.println("simulate: " + runs + " runs, the first with --seed " + from);
+    private static int many(PrintStream out, Simulation simulation, long from, int runs) {
+        out.println("simulate: " + runs + " runs, the first with --seed " + from);
         long begun = System.nanoTime();
         for (int i = 0; i < runs; i++) {
             List<String> violations = simulation.run(from + i, simulation.steps(from + i), Trace.NONE);
             if (!violations.isEmpty()) {
-                System.out.println("run " + (i + 1) + " fails; --seed " + (from + i) + " plays it again");
-                violations.forEach(System.out::println);
+                out.println("run " + (i + 1) + " fails; --seed " + (from + i) + " plays it again");
+                violations.forEach(out::println);
                 return VIOLATION;
             }
         }
-        System.out.printf(
+        out.printf(
                 Locale.ROOT,
                 "every check holds; %.0f ms a run%n",
                 (System.nanoTime() - begun) / NANOS_PER_MILLI / runs);
         return CORRECT;
     }
 
-    private static int again(Simulation simulation, long seed, @Nullable Path trace) throws IOException {
+    private static int again(PrintStream out, Simulation simulation, long seed, @Nullable Path trace) throws IOException {
         List<Step> steps = simulation.steps(seed);
         List<String> violations = simulation.run(seed, steps, Trace.NONE);
         if (!violations.isEmpty()) {
             int all = steps.size();
             steps = simulation.shortest(seed, steps);
             violations = simulation.run(seed, steps, Trace.NONE);
-            System.out.println("it fails with " + steps.size() + " of its " + all + " steps:");
-            violations.forEach(System.out::println);
+            out.println("it fails with " + steps.size() + " of its " + all + " steps:");
+            violations.forEach(out::println);
         } else {
-            System.out.println("every check holds");
+            out.println("every check holds");
         }
         if (trace != null) {
             write(simulation, seed, steps, trace);
+            out.println("what happened is in " + trace);
         }
         return violations.isEmpty() ? CORRECT : VIOLATION;
     }
@@ -143,6 +128,5 @@ public final class Simulate {
         } catch (IOException e) {
             throw new IOException("--trace cannot write " + trace + ": " + e.getMessage(), e);
         }
-        System.out.println("what happened is in " + trace);
     }
 }

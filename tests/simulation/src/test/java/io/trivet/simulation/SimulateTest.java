@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.trivet.torture.options.Arguments;
+import io.trivet.torture.options.CommandLines;
 import io.trivet.torture.options.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,14 +33,14 @@ class SimulateTest {
     @Test
     void when_diskIsFull_then_traceIsNotSaidToBeThere() {
         assumeTrue(Files.exists(Path.of("/dev/full")), "only Linux has a file that is always full");
-        Arguments arguments = new Arguments(List.of("--seed", "1", "--trace", "/dev/full"));
+        Simulate simulate = CommandLines.parse(new Simulate(), "--seed", "1", "--trace", "/dev/full");
         String message =
-                assertThrows(IOException.class, () -> Simulate.run(arguments)).getMessage();
+                assertThrows(IOException.class, () -> simulate.run(System.out)).getMessage();
         assertTrue(message.startsWith("--trace cannot write /dev/full: "), message);
     }
 
     private static String refusal(String... arguments) {
-        return assertThrows(UsageException.class, () -> Simulate.run(new Arguments(List.of(arguments))))
+        return assertThrows(UsageException.class, () -> CommandLines.parse(new Simulate(), arguments))
                 .getMessage();
     }
 }

@@ -80,7 +80,7 @@ final class Charts {
     private void leaders() {
         Plot.title(svg, "leaders, with their terms");
         Map<String, Integer> lanes = new TreeMap<>();
-        for (int i = 1; i <= result.options().nodes(); i++) {
+        for (int i = 1; i <= result.options().nodes; i++) {
             int lane = svg.room(LANE);
             lanes.put("node" + i, lane);
             svg.label(lane + 13, "node" + i);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.torture.history.HistoryChecker;
 import io.trivet.torture.history.HistoryFile;
 import io.trivet.torture.history.Operation;
+import io.trivet.torture.options.ToolCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileSystemException;
@@ -14,44 +15,30 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code bin/torture check [--json] HISTORY}: only checks a recorded history. */
-public final class CheckCommand {
+/** {@code bin/torture check}. */
+@Command(name = "check", description = "Checks a recorded history.")
+final class CheckCommand implements ToolCommand {
 
-    /** The history is correct. */
-    public static final int CORRECT = 0;
-
-    /** The history is not correct; the output says why. */
-    public static final int VIOLATION = 1;
-
-    /** The history could not be checked; one sentence says why. */
-    public static final int CANNOT_RUN = 2;
-
-    private static final String USAGE = "usage: bin/torture check [--json] HISTORY";
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private CheckCommand() {}
+    @Option(names = "--json", description = "prints the verdict as JSON")
+    private boolean json;
 
-    /**
-     * Runs the command.
-     *
-     * @param args the words after {@code check}
-     * @return the exit code
-     */
-    public static int run(List<String> args, PrintStream out, PrintStream err) {
-        List<String> files = new ArrayList<>(args);
-        boolean json = files.removeIf("--json"::equals);
-        if (files.size() != 1 || files.get(0).startsWith("-")) {
-            err.println(USAGE);
-            return CANNOT_RUN;
-        }
+    @Parameters(paramLabel = "HISTORY", description = "a file such as history.jsonl")
+    private Path file = Path.of("");
+
+    @Override
+    public int run(PrintStream out) throws IOException {
         try {
-            Verdict verdict = Verdict.of(HistoryFile.read(Path.of(files.get(0))));
+            Verdict verdict = Verdict.of(HistoryFile.read(file));
             out.println(json ? verdict.json() : verdict.text());
             return verdict.violations().isEmpty() ? CORRECT : VIOLATION;
         } catch (IOException | IllegalStateException e) {
-            err.println("torture: cannot check " + files.get(0) + ": " + reason(e));
-            return CANNOT_RUN;
+            throw new IOException("cannot check " + file + ": " + reason(e), e);
         }
     }
 

@@ -86,7 +86,7 @@ final class Load implements AutoCloseable {
     private volatile boolean stopped;
     private volatile boolean written;
 
-    private Load(LocalCluster cluster, String token, TortureOptions options, History history) {
+    private Load(LocalCluster cluster, String token, Torture options, History history) {
         HttpClient http = KvClient.httpClient(httpThreads);
         nodes = cluster.nodes().stream()
                 .map(node -> new KvClient(http, node.http(), GRACE).with(token))
@@ -99,15 +99,15 @@ final class Load implements AutoCloseable {
      * several keys, those that watch, those whose records end by themselves, and those that lock. Their numbers begin at 0,
      * 1000, 2000 and so on.
      */
-    static Load start(LocalCluster cluster, TortureOptions options, History history) {
+    static Load start(LocalCluster cluster, Torture options, History history) {
         List<NodeProcess> nodes = cluster.nodes();
 
-        String token = options.tokens() ? token(nodes.get(0)) : "";
+        String token = options.tokens ? token(nodes.get(0)) : "";
         Load load = new Load(cluster, token, options, history);
         List<KvClient> clients = load.nodes;
-        for (int i = 0; i < options.clients(); i++) {
+        for (int i = 0; i < options.clients; i++) {
             // Every other client: so each API sees what the other has written.
-            boolean speaksEtcd = options.etcd() && i % 2 == 1;
+            boolean speaksEtcd = options.etcd && i % 2 == 1;
             load.run(
                     new Steps(i, nodes.size(), options.random(i)),
                     load.recorders(i, nodes, speaksEtcd, history),
@@ -145,7 +145,7 @@ final class Load implements AutoCloseable {
                     addresses, token, watched, options.random(FIRST_WATCHER + i), history, () -> load.written));
         }
         load.watchers.forEach(watcher -> load.watching.add(load.threads.submit(watcher)));
-        if (options.everything()) {
+        if (options.everything) {
             load.clients.add(load.threads.submit(() -> load.compactor.run(load::awaitTurn)));
         }
         return load;

@@ -1,82 +1,167 @@
 package io.trivet.torture;
 
+import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.fault.FaultPlan;
 import io.trivet.torture.fault.choice.FaultChoice;
+import io.trivet.torture.options.CommandLines;
+import io.trivet.torture.options.ToolCommand;
 import io.trivet.torture.options.UsageException;
-import io.trivet.torture.takeover.TakeoverOptions;
-import io.trivet.torture.takeover.TakeoverRun;
+import io.trivet.torture.prelude.Prelude;
+import io.trivet.torture.prelude.Restore;
+import io.trivet.torture.prelude.Takeover;
+import io.trivet.torture.prelude.Upgrade;
+import io.trivet.torture.takeover.TakeoverCommand;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** {@code bin/torture}. */
-public final class Torture {
+/** {@code bin/torture}: its options, which a {@link TortureRun} reads. */
+@Command(name = "bin/torture", description = "Injects faults into its own cluster under load and checks every response.",
+ subcommands = {CheckCommand.class, TakeoverCommand.class}, footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
+public final class Torture implements ToolCommand {
 
-    private static final String HELP = """
-            Usage: bin/torture [OPTION…]           injects faults into its own cluster under load and checks every response
-                   bin/torture check HISTORY       checks a recorded history
-                   bin/torture takeover [OPTION…]  loses a site under load, lets the other take over, and checks what is lost
+    private static final String RESTORE = "restore";
+    private static final String TAKEOVER = "takeover";
+    private static final String NO_FAULTS = "none";
+    private static final int VOTERS = 3;
 
-              --seconds N     how long the load and the faults last; 60 by default
-              --seed N        of the faults and the operations; random and printed by default
-              --nodes N       how many nodes; 3 by default
-              --observers N   how many of them never vote; 0 by default. The first of these loses a tenth of its packets
-              --clients N     how many clients, each with one request at a time; 8 by default
-              --faults A,B…   the kinds of faults, or none; all of them by default:
-                              KINDS
-              --at-once N     how many faults may overlap, 1 or 2; 2 by default
-              --tls           the nodes use TLS, for peers and clients
-              --tokens        the nodes require tokens
-              --etcd          half of the clients use etcd's API, on the same keys
-              --everything    all of these three, one observer more, etcd's compaction, member changes and restarts in a quiet
-                              moment. The run fails unless it has used each
-              --after WHAT    the same after a restore or a takeover
-              --upgrade-from DIR  the same after a rolling upgrade under load; DIR is a built checkout of an earlier release
-              --hold-level    with --upgrade-from: the cluster keeps that release's level until the faults are over
-              --report DIR    where the history, report.html and the nodes' directories go; data/torture/seed-N by default
+    @Option(names = "--seconds", paramLabel = "1..86400", description = "how long the load and the faults last")
+    Duration length = Duration.ofSeconds(60);
 
-            takeover runs with tokens. The surviving nodes join just before the loss, and the lost ones return one by one.
-            It has --seconds (20 by default), --seed and --report, and:
-              --one-site      two of three voters are lost, instead of three voters with three observers 20 ms away
-              --kills N       how often the command and surviving nodes are killed during the takeover; 0 by default
-              --loss N        how many seconds of acknowledged writes may be lost; 1 by default
+    @Option(names = "--seed", paramLabel = "0..", description = "of the faults and the operations; random by default")
+    long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
-            Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.
-            """;
+    @Option(names = "--nodes", paramLabel = "1..9", description = "how many nodes; 3 by default")
+    int nodes;
 
-    private Torture() {}
+    @Option(names = "--observers", paramLabel = "0..8", description = "how many of them never vote; 0 by default. The first of these loses a tenth of its packets")
+    int observers = -1;
+
+    @Option(names = "--clients", paramLabel = "1..1000", description = "how many clients, each with one request at a time")
+    int clients = 8;
+
+    @Option(names = "--faults", paramLabel = "KIND", split = ",", completionCandidates = Kinds.class, description = "${COMPLETION-CANDIDATES}; all by default")
+    List<String> faults = FaultChoice.names();
+
+    @Option(names = "--at-once", paramLabel = "1.." + FaultPlan.LANES, description = "how many faults may overlap")
+    int atOnce = FaultPlan.LANES;
+
+    @Option(names = "--tls", description = "the nodes use TLS, for peers and clients")
+    boolean tls;
+
+    @Option(names = "--tokens", description = "the nodes require tokens")
+    boolean tokens;
+
+    @Option(names = "--etcd", description = "half of the clients use etcd's API, on the same keys")
+    boolean etcd;
+
+    @Option(names = "--everything", description = "all of these three, one observer more, etcd's compaction, member changes and restarts in a" + " quiet moment. The run fails unless it has used each")
+    boolean everything;
+
+    @Option(names = "--after", paramLabel = RESTORE + "|" + TAKEOVER, description = "the same after one of these")
+    private String after = "";
+
+    @Option(names = "--upgrade-from", paramLabel = "DIR", description = "the same after a rolling upgrade under load; DIR is a built checkout of an earlier release")
+    private @Nullable Path upgradeFrom;
+
+    @Option(names = "--hold-level", description = "with --upgrade-from: the cluster keeps that release's level until the faults are over")
+    boolean holdLevel;
+
+    @Option(names = "--report", paramLabel = "DIR", description = "for the history, report.html and the nodes' directories; data/torture/seed-N by default")
+    private @Nullable Path report;
+
+    /** The values of {@code --faults}. */
+    static final class Kinds implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.concat(Stream.of(NO_FAULTS), FaultChoice.names().stream()).iterator();
+        }
+    }
+
+    Torture() {}
 
     /** Runs a command line and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        System.exit(run(List.of(arguments)));
-    }
-
-    private static int run(List<String> arguments) {
-        if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.print(HELP.replace("KINDS", String.join(",", FaultChoice.names())));
-            return CheckCommand.CORRECT;
-        }
         try {
-            if (!arguments.isEmpty() && arguments.get(0).equals("check")) {
-                return CheckCommand.run(arguments.subList(1, arguments.size()), System.out, System.err);
-            }
-            if (!arguments.isEmpty() && arguments.get(0).equals("takeover")) {
-                boolean holds = TakeoverRun.run(TakeoverOptions.parse(arguments.subList(1, arguments.size())));
-                return holds ? CheckCommand.CORRECT : CheckCommand.VIOLATION;
-            }
-            TortureResult result = new TortureRun(TortureOptions.parse(arguments, FaultChoice.names())).run();
-            return result.holds() ? CheckCommand.CORRECT : CheckCommand.VIOLATION;
-        } catch (UsageException e) {
-            return failed(e.getMessage() + "; see bin/torture --help");
-        } catch (IOException | RuntimeException e) {
-            return failed("it could not run: " + e.getMessage());
-        } catch (InterruptedException e) {
-            return failed("interrupted");
+            System.exit(CommandLines.run(new Torture(), List.of(arguments), System.out, System.err));
         } catch (OutOfMemoryError e) {
-            return failed("out of memory; TRIVET_TORTURE_OPTS=-Xmx8g gives it more");
+            System.err.println("torture: out of memory; TRIVET_TORTURE_OPTS=-Xmx8g gives it more");
+            System.exit(CANNOT_RUN);
         }
     }
 
-    private static int failed(String why) {
-        System.err.println("torture: " + why);
-        return CheckCommand.CANNOT_RUN;
+    @Override
+    public void complete() {
+        upgradeFrom = upgradeFrom == null ? null : upgradeFrom.toAbsolutePath();
+        everything |= !after.isEmpty() || upgradeFrom != null;
+        tls |= everything;
+        tokens |= everything;
+        etcd |= everything;
+        if (observers < 0) {
+            observers = everything ? 1 : 0;
+        }
+        nodes = nodes == 0 ? VOTERS + (everything ? observers : 0) : nodes;
+        faults = faults.equals(List.of(NO_FAULTS)) ? List.of() : faults;
+        if (faults.contains(NO_FAULTS)) {
+            throw new UsageException("--faults takes either none or kinds of faults");
+        } else if (everything && (observers == 0 || nodes - observers < VOTERS || clients < 2)) {
+            throw new UsageException("--everything needs at least three voters, one observer and two clients");
+        } else if (holdLevel && upgradeFrom == null) {
+            throw new UsageException("--hold-level needs --upgrade-from, with a release of a lower level");
+        } else if (!after.isEmpty() && upgradeFrom != null) {
+            throw new UsageException("--after and --upgrade-from exclude each other");
+        } else if (observers >= nodes) {
+            throw new UsageException("--observers takes less than --nodes, so that some vote");
+        }
+    }
+
+    @Override
+    public int run(PrintStream out) throws IOException, InterruptedException {
+        return new TortureRun(this, out).run().holds() ? CORRECT : VIOLATION;
+    }
+
+    /** The directory for the history, the report and the nodes' logs. */
+    Path report() {
+        return ProjectRoot.output(report, "torture/seed-" + seed);
+    }
+
+    /** What precedes the faults, if anything. */
+    Optional<Prelude> prelude() {
+        return switch (after) {
+            case RESTORE -> Optional.of(new Restore());
+            case TAKEOVER -> Optional.of(new Takeover());
+            default -> Optional.ofNullable(upgradeFrom).map(old -> new Upgrade(new ProjectRoot(old), holdLevel));
+        };
+    }
+
+    /** What a client draws its steps from. */
+    Random random(int client) {
+        return new Random(seed * 1_000_003L + client);
+    }
+
+    /** The command line that repeats this run. */
+    String command() {
+        return "bin/torture --seconds " + length.toSeconds() + " --seed " + seed + " --nodes " + nodes
+                + (observers > 0 ? " --observers " + observers : "") + " --clients " + clients + " --faults "
+                + (faults.isEmpty() ? NO_FAULTS : String.join(",", faults))
+                + " --at-once " + atOnce + features();
+    }
+
+    private String features() {
+        if (!everything) {
+            return (tls ? " --tls" : "") + (tokens ? " --tokens" : "") + (etcd ? " --etcd" : "");
+        }
+        return " --everything" + (after.isEmpty() ? "" : " --after " + after)
+                + (upgradeFrom == null ? "" : " --upgrade-from " + upgradeFrom) + (holdLevel ? " --hold-level" : "");
     }
 }

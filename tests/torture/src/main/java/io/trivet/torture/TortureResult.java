@@ -20,7 +20,7 @@ import java.util.Map;
  * @param notes further figures, one line each
  */
 record TortureResult(
-        TortureOptions options,
+        Torture options,
         long start,
         long end,
         List<Operation> operations,

@@ -72,16 +72,17 @@ final class TortureRun {
     private static final List<String> UNRECORDED =
             List.of(MultiKeyClient.FILLER, ExpiringClient.PREFIX, LockClient.PREFIX, FaultRunner.KEYS);
 
-    private final TortureOptions options;
+    private final Torture options;
     private final Optional<Prelude> prelude;
-    private final PrintStream out = System.out;
+    private final PrintStream out;
     private final History history = new History();
     private final Map<String, List<String>> checks = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
-    TortureRun(TortureOptions options) {
+    TortureRun(Torture options, PrintStream out) {
         this.options = options;
+        this.out = out;
         this.prelude = options.prelude();
     }
 
@@ -93,11 +94,11 @@ final class TortureRun {
     TortureResult run() throws IOException, InterruptedException {
         Files.createDirectories(options.report());
         out.println(options.command());
-        FaultChoice named = FaultChoice.named(options.faults());
-        FaultChoice faults = options.holdLevel() ? named.atAHeldLevel() : named;
+        FaultChoice named = FaultChoice.named(options.faults);
+        FaultChoice faults = options.holdLevel ? named.atAHeldLevel() : named;
         faults.notRun().forEach((kind, why) -> out.println("  not run: " + kind + ", " + why));
         FaultPlan plan =
-                FaultPlan.of(options.seed(), faults.possible(), options.length(), options.nodes(), options.atOnce());
+                FaultPlan.of(options.seed, faults.possible(), options.length, options.nodes, options.atOnce);
         out.println(plan);
         TortureResult result;
         try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {
@@ -120,8 +121,8 @@ final class TortureRun {
     }
 
     private void observe(LocalCluster cluster) {
-        if (options.observers() > 0) {
-            cluster.demoteLast(options.observers(), START);
+        if (options.observers > 0) {
+            cluster.demoteLast(options.observers, START);
             NodeProcess first = cluster.nodes().get(cluster.voters());
             cluster.links().ifPresent(links -> links.lossy(first, LOSS_PERCENT));
         }
@@ -130,7 +131,7 @@ final class TortureRun {
     private HtmlPage page(TortureResult result) {
         String verdict = result.holds() ? "every check holds" : "VIOLATION";
         return new HtmlPage(
-                "torture, seed " + options.seed() + ": " + verdict,
+                "torture, seed " + options.seed + ": " + verdict,
                 result.holds(),
                 verdict,
                 options.command(),
@@ -140,12 +141,12 @@ final class TortureRun {
 
     private ClusterSpec spec() {
         // By its age the past would outlive most runs, and nothing be compacted.
-        ClusterSpec plain = ClusterSpec.of("cluster", options.nodes()).with("retention.min_age", "0ms");
-        ClusterSpec encrypted = options.tls() ? plain.withTls() : plain;
-        ClusterSpec spec = options.tokens() ? encrypted.withTokens() : encrypted;
-        if (options.everything()) {
+        ClusterSpec plain = ClusterSpec.of("cluster", options.nodes).with("retention.min_age", "0ms");
+        ClusterSpec encrypted = options.tls ? plain.withTls() : plain;
+        ClusterSpec spec = options.tokens ? encrypted.withTokens() : encrypted;
+        if (options.everything) {
             spec = spec.with("raft.snapshot_log_entries", SNAPSHOT_ENTRIES);
-        } else if (options.observers() > 0) {
+        } else if (options.observers > 0) {
             spec = spec.withOwn(Own.NETWORK);
         }
         String more = System.getenv("TRIVET_JAVA_OPTS");
@@ -196,13 +197,13 @@ final class TortureRun {
     /** Whatever the plan had time for: a member change, and restarts in a quiet moment. */
     private void lastFaults(FaultRunner faults) {
         faults.strike(new FaultPlan.Planned(
-                Duration.ZERO, Duration.ZERO, new MemberChange(), MemberChange.ROLE, options.seed()));
+                Duration.ZERO, Duration.ZERO, new MemberChange(), MemberChange.ROLE, options.seed));
         faults.strike(new FaultPlan.Planned(
                 Duration.ZERO,
-                options.length().dividedBy(QUIET_PART),
+                options.length.dividedBy(QUIET_PART),
                 new Quiet(),
                 Quiet.AFTER_COMPACTION,
-                options.seed()));
+                options.seed));
     }
 
     /** On a busy machine, the clients may need longer than the faults to use each feature. */
@@ -223,16 +224,16 @@ final class TortureRun {
             throws IOException, InterruptedException {
         Usage before = Usage.of(cluster, load, history.operations());
         long start = System.nanoTime();
-        Duration left = options.length();
+        Duration left = options.length;
         while (left.toMillis() > 0) {
             Poll.pause(left.compareTo(PROGRESS) < 0 ? left : PROGRESS);
-            left = options.length().minusNanos(System.nanoTime() - start);
+            left = options.length.minusNanos(System.nanoTime() - start);
             progress(System.nanoTime() - start, leaders, faults);
         }
         faults.await();
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
-        Aftermath aftermath = new Aftermath(cluster, history, options.clients());
+        Aftermath aftermath = new Aftermath(cluster, history, options.clients);
         long mended = System.nanoTime();
         checks.put(
                 "every node serves within " + LIVENESS.toSeconds() + " s of the last fault", aftermath.liveness(load));
@@ -240,17 +241,17 @@ final class TortureRun {
                 Locale.ROOT,
                 "every node served again %.2f s after the last fault",
                 (System.nanoTime() - mended) / 1e9));
-        if (options.everything()) {
+        if (options.everything) {
             lastFaults(faults);
             checkUsage(cluster, load, before);
         }
         faults.healAll(LIVENESS);
-        if (options.holdLevel()) {
+        if (options.holdLevel) {
             attempt(
                     "the level is held, and then rises",
                     () -> prelude.orElseThrow().finish(cluster));
         }
-        if (options.nodes() > 1) {
+        if (options.nodes > 1) {
             moveLeader(cluster);
         }
         Poll.pause(AFTERMATH);

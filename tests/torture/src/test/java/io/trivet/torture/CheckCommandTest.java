@@ -3,6 +3,7 @@ package io.trivet.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.torture.options.CommandLines;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,7 +65,7 @@ class CheckCommandTest {
         assertEquals(CheckCommand.CANNOT_RUN, run());
         assertEquals(CheckCommand.CANNOT_RUN, run("one", "two"));
         assertEquals(CheckCommand.CANNOT_RUN, run("--unknown"));
-        assertTrue(told(err).startsWith("usage: "), told(err));
+        assertTrue(told(err).endsWith("; see bin/torture --help"), told(err));
     }
 
     private int check(String... lines) throws IOException {
@@ -75,8 +77,8 @@ class CheckCommandTest {
     }
 
     private int run(String... args) {
-        return CheckCommand.run(
-                List.of(args),
+        return CommandLines.run(
+ new Torture(), Stream.concat(Stream.of("check"), Stream.of(args)).toList(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
     }

@@ -8,7 +8,7 @@ import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.kubernetes.KubernetesLoad;
 import io.trivet.bench.load.system.Target;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +25,12 @@ record Contest(String workload, int clients) {
     private static final String STALE = "stale";
 
     /** All workloads; {@code stale} is gets from a member's own data. */
-    static final List<String> WORKLOADS = Stream.concat(
-                    Stream.of("set", "get", "mixed", "cas", "list", "txn", STALE), KubernetesLoad.labels().stream())
-            .toList();
+    static final class Workloads implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.concat(Stream.of("set", "get", "mixed", "cas", "list", "txn", STALE), KubernetesLoad.labels().stream()).iterator();
+        }
+    }
 
     /** A load with as many of the clients that were asked for as it takes. */
     static Contest of(String workload, int clients) {

@@ -5,24 +5,16 @@ import io.trivet.bench.load.etcd.EtcdTarget;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.zookeeper.ZooKeeperTarget;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** A system to compare with. */
 enum Peer {
     ETCD,
     ZOOKEEPER;
 
-    static List<String> labels() {
-        return Stream.of(values()).map(Peer::label).toList();
-    }
-
-    static Peer named(String label) {
-        return valueOf(label.toUpperCase(Locale.ROOT));
-    }
-
-    String label() {
+    /** Its name on a command line. */
+    @Override
+    public String toString() {
         return name().toLowerCase(Locale.ROOT);
     }
 

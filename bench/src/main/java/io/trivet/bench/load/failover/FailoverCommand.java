@@ -1,12 +1,12 @@
 package io.trivet.bench.load.failover;
 
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.measure.Spread;
 import io.trivet.torture.cluster.CpuShare;
 import io.trivet.torture.cluster.Own;
 import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +17,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * {@code bin/bench failover}. Each failure strikes the leader of each system in turn; or each system's members get a part of a core, in
  * turn.
  */
-public final class FailoverCommand {
+@Command(name = "failover", description = "Measures how long writes are unavailable when the leader is killed, stopped, frozen or partitioned;" + " partitions need root.")
+public final class FailoverCommand extends Measurement {
 
     /** Clients write for so long before a failure. */
     private static final Duration BEFORE = Duration.ofSeconds(1);
@@ -33,25 +37,37 @@ public final class FailoverCommand {
     private static final String LINE = "%-15s";
     private static final String COLUMN = "%28s";
 
-    private final FailoverOptions options;
-    private final PrintStream out;
+    @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
+    private @Nullable String peer;
 
-    public FailoverCommand(FailoverOptions options, PrintStream out) {
-        this.options = options;
-        this.out = out;
+    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system serves before the first failure")
+    private Duration settle = Duration.ofSeconds(20);
+
+    @Option(names = "--rounds", paramLabel = "1..1000", description = "how often each failure strikes each system, in turn")
+    private int rounds = 7;
+
+    @Option(names = "--share", paramLabel = "1..1000", description = "injects no failure: throttles each member to this percentage of a CPU while clients write and" + " hold sessions, and counts what they notice; needs root; off by default")
+    int share;
+
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "how long, in each round")
+    Duration time = Duration.ofSeconds(60);
+
+
+    public FailoverCommand() {
+        super("failover");
     }
 
-    /** Runs the command. */
-    public void run() throws IOException {
-        if (options.withEtcd()) {
+    @Override
+    protected boolean measure() throws IOException {
+        if (peer != null) {
             EtcdCluster.requireInstalled();
         }
-        if (options.share() > 0) {
+        if (share > 0) {
             CpuShare.missing().ifPresent(why -> {
                 throw new IllegalStateException(why);
             });
         }
-        Files.createDirectories(options.report());
+        Files.createDirectories(report());
         Set<Failure> failures = EnumSet.allOf(Failure.class);
         Optional<String> missing = Own.NETWORK.missing();
         if (missing.isPresent()) {
@@ -60,16 +76,17 @@ public final class FailoverCommand {
         }
         List<FailingCluster> systems = new ArrayList<>();
         try {
-            systems.add(new TrivetMembers(options.report()));
-            if (options.withEtcd()) {
-                systems.add(new EtcdMembers(options.report()));
+            systems.add(new TrivetMembers(report()));
+            if (peer != null) {
+                systems.add(new EtcdMembers(report()));
             }
             systems.forEach(this::settle);
-            if (options.share() > 0) {
+            if (share > 0) {
                 limit(systems);
             } else {
                 print(systems, measure(systems, failures));
             }
+            return true;
         } finally {
             systems.forEach(FailingCluster::close);
         }
@@ -77,13 +94,13 @@ public final class FailoverCommand {
 
     private void limit(List<FailingCluster> systems) {
         out.printf(Locale.ROOT, LINE + "%s%n", "", ShareRun.Result.HEADER);
-        for (int round = 1; round <= options.rounds(); round++) {
+        for (int round = 1; round <= rounds; round++) {
             for (FailingCluster system : systems) {
                 out.printf(
                         Locale.ROOT,
                         LINE + "%s%n",
                         system.name(),
-                        ShareRun.of(system, options.share(), options.time()));
+                        ShareRun.of(system, share, time));
             }
         }
     }
@@ -91,7 +108,7 @@ public final class FailoverCommand {
     private void settle(FailingCluster system) {
         try (SteadyWrites writes = new SteadyWrites(system.endpoints())) {
             writes.awaitLeader();
-            Poll.pause(options.settle());
+            Poll.pause(settle);
         }
     }
 
@@ -102,8 +119,8 @@ public final class FailoverCommand {
                 systems.stream()
                         .map(system -> (List<Double>) new ArrayList<Double>())
                         .toList()));
-        for (int round = 1; round <= options.rounds(); round++) {
-            out.println("round " + round + " of " + options.rounds());
+        for (int round = 1; round <= rounds; round++) {
+            out.println("round " + round + " of " + rounds);
             millis.forEach((failure, ofSystems) -> {
                 for (int i = 0; i < systems.size(); i++) {
                     double silence = silence(systems.get(i), failure).toMillis();

@@ -1,8 +1,6 @@
 package io.trivet.bench.load.generator;
 
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** The calls that the clients make, on keys that are drawn evenly at random. */
 public enum Mix {
@@ -20,13 +18,9 @@ public enum Mix {
     private static final int SETS_IN_A_HUNDRED = 10;
 
     /** Its name on a command line. */
-    public String label() {
+    @Override
+    public String toString() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** The names of all of them on a command line. */
-    public static List<String> labels() {
-        return Stream.of(values()).map(Mix::label).toList();
     }
 
     /** The kind of the next call; {@code dice} is drawn from 0 to 99. */

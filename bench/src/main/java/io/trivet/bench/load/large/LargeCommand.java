@@ -8,52 +8,88 @@ import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.etcd.EtcdTarget;
 import io.trivet.bench.load.etcd.GrpcChannels;
 import io.trivet.bench.load.large.LargeStore.Figures;
+import io.trivet.bench.load.large.LargeStore.Plan;
+import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.bench.load.system.TrivetEndpoints;
 import io.trivet.torture.cluster.Signal;
+import io.trivet.torture.options.UsageException;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * {@code bin/bench large}: goes through the {@link Phase}s. In each, the systems take turns, and the processes of the others are frozen, as
  * in {@code bin/bench compare}. A phase is printed when it has ended.
  */
-public final class LargeCommand {
-    private final LargeOptions options;
-    private final PrintStream out;
+@Command(name = "large", description = "Fills a store with large objects, then reads, lists, counts and updates them as Kubernetes does;" + " also reports write amplification.")
+public final class LargeCommand extends Measurement {
+    private static final int FEWEST_OBJECTS = 1_000;
+    private static final int SETTLING_BYTES = 30 << 20;
+
+    @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
+    private @Nullable String peer;
+
+    @Option(names = "--objects", paramLabel = FEWEST_OBJECTS + "..20000000", description = "how many; each node needs twice their size on disk")
+    private int objects = 150_000;
+
+    @Option(names = "--value-size", paramLabel = "8..262144", description = "bytes of an object")
+    private int valueBytes = 6_000;
+
+    @Option(names = "--churn", paramLabel = "0..2147483647", description = "how many updates, with compactions between, end the run; as many as objects by default")
+    private int churn = -1;
+
+    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system does all of that with a few objects first")
+    private Duration settle = Duration.ofSeconds(60);
+
+    @Option(names = "--rounds", paramLabel = "1..100", description = "in how many turns each system does each phase")
+    private int rounds = 5;
+
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "how long a turn of reads lasts")
+    private Duration length = Duration.ofSeconds(3);
+
+    @Option(names = "--endpoints", paramLabel = "URL", split = ",", converter = TrivetEndpoints.Address.class, description = "as for run, without TLS. It writes under /registry/pods/, which must be empty, and compacts")
+    private List<URI> endpoints = List.of();
+
     private final List<Target> targets = new ArrayList<>();
     private final Map<Target, LargeStore> stores = new LinkedHashMap<>();
 
-    public LargeCommand(LargeOptions options, PrintStream out) {
-        this.options = options;
-        this.out = out;
+    public LargeCommand() {
+        super("large");
     }
 
-    /**
-     * Runs the command.
-     *
-     * @return whether every response was right
-     * @throws IllegalStateException when the measurement is not possible
-     */
-    public boolean run() throws IOException {
-        if (options.withEtcd()) {
+    @Override
+    public void complete() {
+        churn = churn < 0 ? objects : churn;
+        if (endpoints.stream().anyMatch(endpoint -> endpoint.getScheme().equals("https"))) {
+            throw new UsageException("large speaks no TLS, so --endpoints takes only http://");
+        }
+    }
+
+    @Override
+    protected boolean measure() throws IOException {
+        if (peer != null) {
             EtcdCluster.requireInstalled();
         }
-        Files.createDirectories(options.report());
-        out.println(options.describe());
+        Files.createDirectories(report());
+        out.println(describe());
         EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("load", true));
         try {
             start(group.next());
             out.print(LargeTable.head());
             Stream.of(Phase.values())
-                    .filter(phase -> phase != Phase.CHURN || options.churn() > 0)
+                    .filter(phase -> phase != Phase.CHURN || churn > 0)
                     .forEach(this::measure);
             out.println("every answer was right");
             return true;
@@ -68,14 +104,14 @@ public final class LargeCommand {
     }
 
     private void start(EventLoop loop) {
-        if (options.endpoints().isEmpty()) {
-            TrivetCluster own = TrivetCluster.start(options.report(), false);
+        if (endpoints.isEmpty()) {
+            TrivetCluster own = TrivetCluster.start(report(), false);
             enter(own, new GrpcChannels(own.endpoints()), loop);
         } else {
-            enter(new TrivetEndpoints(options.endpoints()), new GrpcChannels(options.endpoints()), loop);
+            enter(new TrivetEndpoints(endpoints), new GrpcChannels(endpoints), loop);
         }
-        if (options.withEtcd()) {
-            EtcdTarget etcd = EtcdTarget.start(options.report());
+        if (peer != null) {
+            EtcdTarget etcd = EtcdTarget.start(report());
             enter(etcd, etcd.channels(), loop);
         }
     }
@@ -83,20 +119,20 @@ public final class LargeCommand {
     private void enter(Target target, GrpcChannels channels, EventLoop loop) {
         targets.add(target);
         target.awaitReady();
-        long end = System.nanoTime() + options.settle().toNanos();
+        long end = System.nanoTime() + settle.toNanos();
         while (System.nanoTime() - end < 0) {
-            try (LargeStore few = new LargeStore(target, channels, options.settling(), loop)) {
+            try (LargeStore few = new LargeStore(target, channels, settling(), loop)) {
                 Stream.of(Phase.values()).forEach(phase -> turn(target, few, phase, 0));
                 few.clear();
             }
         }
-        stores.put(target, new LargeStore(target, channels, options, loop));
+        stores.put(target, new LargeStore(target, channels, new Plan(objects, valueBytes, churn, rounds, length), loop));
         send(Signal.STOP, target);
     }
 
     private void measure(Phase phase) {
         Map<String, List<Figures>> turns = new LinkedHashMap<>();
-        for (int round = 0; round < options.rounds(); round++) {
+        for (int round = 0; round < rounds; round++) {
             for (Map.Entry<Target, LargeStore> system : stores.entrySet()) {
                 Target target = system.getKey();
                 send(Signal.CONT, target);
@@ -111,7 +147,7 @@ public final class LargeCommand {
 
     /** A lone system is never frozen. */
     private void send(Signal signal, Target target) {
-        if (options.withEtcd()) {
+        if (peer != null) {
             target.processes().values().forEach(signal::send);
         }
     }
@@ -122,5 +158,25 @@ public final class LargeCommand {
         } catch (PodClient.WrongResponseException e) {
             throw new PodClient.WrongResponseException(target.name() + ", " + phase.label() + ": " + e.getMessage());
         }
+    }
+
+    /** Describes the run in one line. */
+    String describe() {
+        return String.format(
+                Locale.ROOT,
+                "trivet%s: %,d objects of %,d bytes (%.1f GB), %d turns in each phase, after %d s",
+                peer != null ? ", etcd" : "",
+                objects,
+                valueBytes,
+                (double) objects * valueBytes / 1e9,
+                rounds,
+                settle.toSeconds());
+    }
+
+    /** What a system does while it settles. */
+    private Plan settling() {
+        int few = Math.max(
+                FEWEST_OBJECTS, Math.min(objects, SETTLING_BYTES / Math.max(valueBytes, SETTLING_BYTES / 10_000)));
+        return new Plan(few, valueBytes, few, 1, Duration.ofSeconds(1));
     }
 }

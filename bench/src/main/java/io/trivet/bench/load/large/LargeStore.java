@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.trivet.bench.load.etcd.GrpcChannels;
 import io.trivet.bench.load.system.Target;
 import io.trivet.torture.cluster.ProcessFigures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -25,7 +26,7 @@ final class LargeStore implements AutoCloseable {
 
     private final Target target;
     private final GrpcChannels channels;
-    private final LargeOptions options;
+    private final Plan plan;
     private final EventLoop loop;
     private final Pods pods;
     private final List<PodClient> clients = new ArrayList<>();
@@ -47,13 +48,22 @@ final class LargeStore implements AutoCloseable {
      */
     record Figures(Turn.Result calls, long sentBytes, long diskBytes, long residentMib) {}
 
+    /**
+     * How much is done.
+     *
+     * @param churn how many updates the last phase makes
+     * @param rounds into how many turns each phase is divided
+     * @param length of a turn that reads
+     */
+    record Plan(int objects, int valueBytes, int churn, int rounds, Duration length) {}
+
     /** Takes a system whose processes are running. */
-    LargeStore(Target target, GrpcChannels channels, LargeOptions options, EventLoop loop) {
+    LargeStore(Target target, GrpcChannels channels, Plan plan, EventLoop loop) {
         this.target = target;
         this.channels = channels;
-        this.options = options;
+        this.plan = plan;
         this.loop = loop;
-        this.pods = new Pods(options.objects(), options.valueBytes());
+        this.pods = new Pods(plan.objects(), plan.valueBytes());
         this.creations = shuffled(pods.count(), 1);
         this.updates = shuffled(Math.min(pods.count() / 2, MOST_UPDATES), 2);
         IntStream.range(0, MOST_CLIENTS)
@@ -118,7 +128,7 @@ final class LargeStore implements AutoCloseable {
 
     /** This round's share of some objects. */
     private Turn.Calls writes(List<Integer> all, int round) {
-        int rounds = options.rounds();
+        int rounds = plan.rounds();
         Iterator<Integer> share = all.subList(
                         all.size() / rounds * round,
                         round == rounds - 1 ? all.size() : all.size() / rounds * (round + 1))
@@ -128,7 +138,7 @@ final class LargeStore implements AutoCloseable {
 
     /** Each client has its own objects, so that none has a conflict. */
     private Turn.Calls churn() {
-        AtomicInteger left = new AtomicInteger(Math.max(1, options.churn() / options.rounds()));
+        AtomicInteger left = new AtomicInteger(Math.max(1, plan.churn() / plan.rounds()));
         int each = pods.count() / MOST_CLIENTS;
         return client ->
                 left.getAndDecrement() > 0 ? write(client, random.nextInt(each) * MOST_CLIENTS + client) : null;
@@ -140,7 +150,7 @@ final class LargeStore implements AutoCloseable {
 
     /** A lone client asks the members in turn, as etcd's own client does. */
     private Turn.Calls reads(Function<PodClient, CompletableFuture<?>> read) {
-        long end = System.nanoTime() + options.length().toNanos();
+        long end = System.nanoTime() + plan.length().toNanos();
         AtomicInteger calls = new AtomicInteger();
         return client -> {
             PodClient next = clients.get(calls.getAndIncrement() % clients.size());

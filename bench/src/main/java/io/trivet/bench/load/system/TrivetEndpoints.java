@@ -4,9 +4,9 @@ import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.http.KvConnection;
 import io.trivet.torture.options.UsageException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.ITypeConverter;
 
 /**
  * Nodes that are already running.
@@ -14,24 +14,22 @@ import java.util.Map;
  * @param endpoints their addresses; clients are spread over all of them
  */
 public record TrivetEndpoints(List<URI> endpoints) implements Target {
-    /** Parses the values of {@code --endpoints}. */
-    public static List<URI> parse(List<String> addresses) throws UsageException {
-        List<URI> endpoints = new ArrayList<>();
-        for (String address : addresses) {
+    /** Parses a value of {@code --endpoints}. */
+    public static final class Address implements ITypeConverter<URI> {
+        @Override
+        public URI convert(String address) {
             try {
                 URI endpoint = URI.create(address);
                 if (String.valueOf(endpoint.getScheme()).matches("https?")
                         && endpoint.getHost() != null
                         && endpoint.getPort() > 0) {
-                    endpoints.add(endpoint);
-                    continue;
+                    return endpoint;
                 }
             } catch (IllegalArgumentException e) {
                 // reported below
             }
             throw new UsageException("--endpoints takes addresses such as http://127.0.0.1:8001, not " + address);
         }
-        return List.copyOf(endpoints);
     }
 
     @Override

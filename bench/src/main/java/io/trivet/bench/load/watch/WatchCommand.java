@@ -1,30 +1,58 @@
 package io.trivet.bench.load.watch;
 
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.load.generator.Keyspace;
+import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.measure.Spread;
 import io.trivet.bench.load.watch.WatchRun.Result;
 import io.trivet.bench.load.watch.WatchRun.WrongEventException;
 import io.trivet.torture.cluster.Signal;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code bin/bench watch}. The systems take turns; one that has no turn is frozen, so that it costs nothing. */
-public final class WatchCommand {
+@Command(name = "watch", description = "Measures how many events per second watchers of all keys receive, and how soon after a set's response.")
+public final class WatchCommand extends Measurement {
 
+    private static final int KEYS = 10_000;
     private static final int SETTLING_WATCHERS = 10;
 
-    private final WatchOptions options;
-    private final PrintStream out;
+    @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
+    private @Nullable String peer;
 
-    public WatchCommand(WatchOptions options, PrintStream out) {
-        this.options = options;
-        this.out = out;
+    @Option(names = "--watchers", paramLabel = "1..9000", split = ",", description = "how many watchers")
+    private List<Integer> watchers = List.of(1, 100, 1_000);
+
+    @Option(names = "--rate", paramLabel = "1..100000", description = "sets per second while latency is measured")
+    private int rate = 1_000;
+
+    @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..65536", description = "bytes of a value")
+    private int valueBytes = 256;
+
+    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system serves before the first round")
+    private Duration settle = Duration.ofSeconds(60);
+
+    @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
+    private int rounds = 5;
+
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "how long each turn is measured")
+    private Duration length = Duration.ofSeconds(10);
+
+    @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
+    private Duration warmUp = Duration.ofSeconds(3);
+
+
+    public WatchCommand() {
+        super("watch");
     }
 
     /** What was measured of a system with some watchers, one result a round. */
@@ -34,27 +62,22 @@ public final class WatchCommand {
         }
     }
 
-    /**
-     * Runs the command.
-     *
-     * @return whether every watcher heard of every change, once and in order
-     * @throws IllegalStateException when the measurement is not possible
-     */
-    public boolean run() throws IOException {
-        if (options.withEtcd()) {
+    @Override
+    protected boolean measure() throws IOException {
+        if (peer != null) {
             EtcdCluster.requireInstalled();
         }
-        Files.createDirectories(options.report());
-        out.println(options.describe());
+        Files.createDirectories(report());
+        out.println(describe());
         List<Watchable> systems = new ArrayList<>();
         try {
-            systems.add(new TrivetWatches(options.report()));
+            systems.add(new TrivetWatches(report()));
             settle(systems.get(0));
-            if (options.withEtcd()) {
-                systems.add(new EtcdWatches(options.report()));
+            if (peer != null) {
+                systems.add(new EtcdWatches(report()));
                 settle(systems.get(1));
             }
-            options.watchers().forEach(watchers -> compare(systems, watchers));
+            watchers.forEach(watchers -> compare(systems, watchers));
             out.println("every watcher heard of every change, once and in order");
             return true;
         } catch (WrongEventException e) {
@@ -66,7 +89,7 @@ public final class WatchCommand {
     }
 
     private void settle(Watchable system) {
-        warmUp(system, SETTLING_WATCHERS, options.settle());
+        warmUp(system, SETTLING_WATCHERS, settle);
         send(system, Signal.STOP);
     }
 
@@ -78,7 +101,7 @@ public final class WatchCommand {
 
     private void compare(List<Watchable> systems, int watchers) {
         List<Figures> figures = systems.stream().map(system -> new Figures()).toList();
-        for (int round = 0; round < options.rounds(); round++) {
+        for (int round = 0; round < rounds; round++) {
             for (int i = 0; i < systems.size(); i++) {
                 measure(systems.get(i), watchers, figures.get(i));
             }
@@ -88,7 +111,7 @@ public final class WatchCommand {
         }
         if (systems.size() > 1) {
             List<Double> ratios = new ArrayList<>();
-            for (int round = 0; round < options.rounds(); round++) {
+            for (int round = 0; round < rounds; round++) {
                 ratios.add(figures.get(0).fullSpeed().get(round).eventsPerSecond()
                         / figures.get(1).fullSpeed().get(round).eventsPerSecond());
             }
@@ -100,23 +123,23 @@ public final class WatchCommand {
     private void measure(Watchable system, int watchers, Figures figures) {
         send(system, Signal.CONT);
         system.target().awaitReady();
-        warmUp(system, watchers, options.warmUp());
-        Result fullSpeed = measure(system, watchers, options.length(), 0);
+        warmUp(system, watchers, warmUp);
+        Result fullSpeed = measure(system, watchers, length, 0);
         figures.fullSpeed().add(fullSpeed);
-        if (fullSpeed.eventsPerSecond() > (double) options.rate() * watchers) {
-            figures.fixedRate().add(measure(system, watchers, options.length(), options.rate()));
+        if (fullSpeed.eventsPerSecond() > (double) rate * watchers) {
+            figures.fixedRate().add(measure(system, watchers, length, rate));
         }
         send(system, Signal.STOP);
     }
 
     private Result measure(Watchable system, int watchers, Duration length, int rate) {
-        try (WatchRun run = new WatchRun(system, watchers, options.keyspace())) {
+        try (WatchRun run = new WatchRun(system, watchers, new Keyspace(KEYS, valueBytes))) {
             return run.measure(length, rate);
         }
     }
 
     private void print(String system, int watchers, Figures figures) {
-        String delay = figures.fixedRate().size() < options.rounds()
+        String delay = figures.fixedRate().size() < rounds
                 ? "too slow"
                 : spread("%.2f", figures.fixedRate(), Result::p50) + " ms, p99 "
                         + spread("%.2f", figures.fixedRate(), Result::p99) + " ms";
@@ -126,7 +149,7 @@ public final class WatchCommand {
                 system,
                 watchers,
                 spread("%,.0f", figures.fullSpeed(), Result::eventsPerSecond),
-                options.rate(),
+                rate,
                 delay);
     }
 
@@ -136,5 +159,19 @@ public final class WatchCommand {
 
     private static void send(Watchable system, Signal signal) {
         system.target().processes().values().forEach(signal::send);
+    }
+
+    /** Describes the measurement in one line. */
+    String describe() {
+        return String.format(
+                Locale.ROOT,
+                "trivet%s: %s watchers, values of %,d bytes, rounds: %d of %d s and %d s before, and %d s before the first",
+                peer != null ? ", etcd" : "",
+                watchers.stream().map(String::valueOf).collect(Collectors.joining(", ")),
+                valueBytes,
+                rounds,
+                length.toSeconds(),
+                warmUp.toSeconds(),
+                settle.toSeconds());
     }
 }

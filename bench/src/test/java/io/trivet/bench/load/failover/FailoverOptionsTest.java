@@ -3,9 +3,9 @@ package io.trivet.bench.load.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trivet.torture.options.CommandLines;
 import io.trivet.torture.options.UsageException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 class FailoverOptionsTest {
 
     @Test
-    void when_aShareIsGiven_then_nothingFails() throws UsageException {
-        assertEquals(0, FailoverOptions.parse(List.of()).share());
-        FailoverOptions options = FailoverOptions.parse(List.of("--share", "10", "--seconds", "5"));
-        assertEquals(10, options.share());
-        assertEquals(Duration.ofSeconds(5), options.time());
-        assertThrows(UsageException.class, () -> FailoverOptions.parse(List.of("--share", "0")));
+    void when_aShareIsGiven_then_nothingFails() {
+        assertEquals(0, CommandLines.parse(new FailoverCommand()).share);
+        FailoverCommand options = CommandLines.parse(new FailoverCommand(), "--share", "10", "--seconds", "5");
+        assertEquals(10, options.share);
+        assertEquals(Duration.ofSeconds(5), options.time);
+        assertThrows(UsageException.class, () -> CommandLines.parse(new FailoverCommand(), "--share", "0"));
     }
 }

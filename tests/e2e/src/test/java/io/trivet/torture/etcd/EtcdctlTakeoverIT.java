@@ -10,7 +10,6 @@ import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import io.trivet.torture.takeover.Sites;
-import io.trivet.torture.takeover.TakeoverOptions;
 import io.trivet.torture.takeover.TakeoverRun;
 import io.trivet.torture.workload.Seed;
 import java.io.IOException;
@@ -41,8 +40,6 @@ class EtcdctlTakeoverIT {
         Path parent = Path.of("target", "it");
         String name = "takeover-one-site";
         long seed = Seed.announce("EtcdctlTakeoverIT").value();
-        TakeoverOptions options =
-                new TakeoverOptions(Duration.ZERO, seed, true, 1, Clusters.PATIENCE, parent.resolve(name));
         try (Sites sites = Sites.one(parent, nodes -> ClusterSpec.of(name, nodes))) {
             sites.complete();
             URI last = sites.left().get(0).http();
@@ -54,7 +51,7 @@ class EtcdctlTakeoverIT {
             await("the lock is held", () -> !holder.output().isEmpty());
             await("the watch has told of the put", () -> !watch.output().isEmpty());
 
-            TakeoverRun run = new TakeoverRun(options, sites);
+            TakeoverRun run = new TakeoverRun(sites, Duration.ZERO, seed, 1, Clusters.PATIENCE, parent.resolve(name));
             run.loseAndTakeOver(node -> sites.takeOver(node).checked());
             assertEquals(List.of(), run.check());
 

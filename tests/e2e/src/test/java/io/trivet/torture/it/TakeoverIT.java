@@ -16,7 +16,6 @@ import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.takeover.Sites;
-import io.trivet.torture.takeover.TakeoverOptions;
 import io.trivet.torture.takeover.TakeoverRun;
 import io.trivet.torture.workload.Seed;
 import java.io.IOException;
@@ -49,11 +48,9 @@ class TakeoverIT {
         assertEquals(1, disaster.blocks().size(), "blocks of commands in the section");
         String name = "takeover-two-sites";
         long seed = Seed.announce("TakeoverIT").value();
-        TakeoverOptions options =
-                new TakeoverOptions(Duration.ofSeconds(1), seed, false, 0, Clusters.PATIENCE, PARENT.resolve(name));
         try (Sites sites =
                 Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes).withTokens())) {
-            TakeoverRun run = new TakeoverRun(options, sites);
+            TakeoverRun run = new TakeoverRun(sites, Duration.ofSeconds(1), seed, 0, Clusters.PATIENCE, PARENT.resolve(name));
             run.loseAndTakeOver(node -> disaster.run(
                     0,
                     Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString(), TOKEN, tokenFile(node)),

@@ -2,6 +2,7 @@ package io.trivet.torture.cluster;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** The folder that holds {@code bin/trivet} and the built server. */
 public record ProjectRoot(Path folder) {
@@ -24,6 +25,11 @@ public record ProjectRoot(Path folder) {
             }
         }
         throw new IllegalStateException("no folder with bin and pom.xml at or above " + start);
+    }
+
+    /** The directory for a tool's output: the one that was given, or else the one with this name below {@code data}. */
+    public static Path output(@Nullable Path given, String name) {
+        return given == null ? find().folder().resolve("data").resolve(name) : given.toAbsolutePath();
     }
 
     /** The launcher. */

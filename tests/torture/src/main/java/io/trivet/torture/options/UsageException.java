@@ -1,7 +1,7 @@
 package io.trivet.torture.options;
 
 /** The command line is wrong; the message says why in one sentence. */
-public final class UsageException extends Exception {
+public final class UsageException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/** Parses the command lines of this module. */
+/** The command lines of {@code bin/torture}, {@code bin/simulate} and {@code bin/bench}. */
 @NullMarked
 package io.trivet.torture.options;
 

@@ -3,7 +3,6 @@ package io.trivet.torture.takeover;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
@@ -17,6 +16,7 @@ import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** One run: a cluster under load gets new members and loses its majority, the rest takes over and gets load, and the lost nodes come back. */
 public final class TakeoverRun {
@@ -46,8 +45,11 @@ public final class TakeoverRun {
     private static final WriteOptions BRIEF = WriteOptions.PLAIN.within(Duration.ofMillis(250));
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final TakeoverOptions options;
     private final Sites sites;
+    private final Duration length;
+    private final int killCount;
+    private final Duration loss;
+    private final Path report;
     private final Seed seed;
     private final Random random;
     private final History before = new History();
@@ -56,29 +58,22 @@ public final class TakeoverRun {
     private long promised;
     private long cut;
 
-    /** A run on a cluster that serves, and stays open. */
-    public TakeoverRun(TakeoverOptions options, Sites sites) {
-        this.options = options;
+    /**
+     * A run on a cluster that serves, and stays open.
+     *
+     * @param length how long the load lasts before the quorum is lost
+     * @param kills how often the takeover is killed
+     * @param loss how long before the cut a write may have been acknowledged that is lost
+     * @param report the directory for the histories
+     */
+    public TakeoverRun(Sites sites, Duration length, long seed, int kills, Duration loss, Path report) {
         this.sites = sites;
-        this.seed = new Seed(options.seed());
-        this.random = seed.stream(-1);
-    }
-
-    /** Runs on a cluster of its own, and prints the result. Returns whether every check holds. */
-    public static boolean run(TakeoverOptions options) throws IOException {
-        System.out.println(options.command());
-        Function<Integer, ClusterSpec> spec =
-                nodes -> ClusterSpec.asShipped("nodes", nodes).withTokens();
-        try (Sites sites = options.oneSite() ? Sites.one(options.report(), spec) : Sites.two(options.report(), spec)) {
-            TakeoverRun run = new TakeoverRun(options, sites);
-            run.loseAndTakeOver(node ->
-                    System.out.print(sites.takeOver(node).checked().output().indent(4)));
-            List<String> violations = run.check();
-            violations.forEach(System.out::println);
-            System.out.println(
-                    violations.isEmpty() ? "every check holds" : "VIOLATION; repeat it with " + options.command());
-            return violations.isEmpty();
-        }
+        this.length = length;
+        this.seed = new Seed(seed);
+        this.random = this.seed.stream(-1);
+        this.killCount = kills;
+        this.loss = loss;
+        this.report = report;
     }
 
     /**
@@ -90,7 +85,7 @@ public final class TakeoverRun {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (Workload load = Workload.start(mostlyLeader(), LOAD, before, seed, 0)) {
             load.awaitAcknowledged(WRITES, Sites.PATIENCE);
-            Poll.pause(options.length());
+            Poll.pause(length);
             sites.complete();
             Optional<RevokedToken> revoked = RevokedToken.make(sites);
             Poll.pause(RATE_WINDOW);
@@ -102,7 +97,7 @@ public final class TakeoverRun {
             sites.cluster().links().ifPresentOrElse(this::cutAndKill, this::kill);
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(load::stop, threads);
             Kills kills = new Kills(sites, random, threads);
-            for (int i = 0; i < options.kills(); i++) {
+            for (int i = 0; i < killCount; i++) {
                 kills.once();
             }
             NodeProcess asked = sites.left().get(random.nextInt(sites.left().size()));
@@ -138,10 +133,10 @@ public final class TakeoverRun {
         }
         violations.addAll(Operator.check(sites.left(), Sites.PATIENCE));
         violations.addAll(new Alarms().unexcused(sites.cluster().nodes()));
-        Files.createDirectories(options.report());
-        HistoryFile.write(options.report().resolve("before.jsonl"), before.operations());
-        HistoryFile.write(options.report().resolve("after.jsonl"), after.operations());
-        Fork fork = Fork.find(before.operations(), after.operations(), promised, cut, options.loss());
+        Files.createDirectories(report);
+        HistoryFile.write(report.resolve("before.jsonl"), before.operations());
+        HistoryFile.write(report.resolve("after.jsonl"), after.operations());
+        Fork fork = Fork.find(before.operations(), after.operations(), promised, cut, loss);
         print("before: %s", before.summary());
         print("after: %s", after.summary());
         print(
