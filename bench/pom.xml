@@ -79,6 +79,7 @@
     <dependency>
       <groupId>io.trivet</groupId>
       <artifactId>trivet-test-support</artifactId>
+      <scope>compile</scope>
     </dependency>
   </dependencies>
 

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>trivet-test-support</artifactId>
   <name>Trivet test support</name>
-  <description>What the tests of all modules share.</description>
+  <description>What the tests of all modules and the test tools share.</description>
 
   <dependencies>
     <dependency>

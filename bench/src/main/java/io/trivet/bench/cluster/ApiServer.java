@@ -1,6 +1,6 @@
 package io.trivet.bench.cluster;
 
-import io.trivet.torture.cluster.LoopbackPorts;
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class ApiServer implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final ProcessGroup process = new ProcessGroup(COMMAND);
-    private final int port = LoopbackPorts.pick(1).get(0);
+    private final int port = FreePorts.one();
     private final String token = UUID.randomUUID().toString();
     private final Path directory;
 

@@ -1,7 +1,6 @@
 package io.trivet.bench.cluster;
 
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.LoopbackPorts;
 import io.trivet.torture.cluster.Namespaces;
 import io.trivet.torture.cluster.NodeAddress;
 import io.trivet.torture.cluster.Poll;
@@ -69,7 +68,7 @@ public final class EtcdCluster implements AutoCloseable {
 
     /** As {@link #layOut(Path, String, HttpClient)}, with as many members. */
     public static EtcdCluster layOut(Path parent, String name, int members, HttpClient http) {
-        return new EtcdCluster(emptied(parent, name), http, LoopbackPorts.members(members), null);
+        return new EtcdCluster(emptied(parent, name), http, NodeAddress.onLoopback(members), null);
     }
 
     /** As {@link #layOut(Path, String, HttpClient)}, with a member in each of the namespaces. */

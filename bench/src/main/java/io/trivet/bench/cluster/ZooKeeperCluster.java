@@ -2,7 +2,6 @@ package io.trivet.bench.cluster;
 
 import io.trivet.torture.cluster.JavaProgram;
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.LoopbackPorts;
 import io.trivet.torture.cluster.NodeAddress;
 import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
@@ -41,7 +40,7 @@ public final class ZooKeeperCluster implements AutoCloseable {
             Path folder = parent.toAbsolutePath().resolve("zookeeper");
             LocalCluster.deleteTree(folder);
             Files.createDirectories(folder);
-            cluster.start(folder, LoopbackPorts.members(2 * SERVERS));
+            cluster.start(folder, NodeAddress.onLoopback(2 * SERVERS));
             return cluster;
         } catch (IOException e) {
             cluster.close();

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -18,10 +19,11 @@ import java.util.concurrent.ThreadLocalRandom;
  * is down.
  */
 public final class FreePorts {
-    private static final int FIRST = 10_000;
-    private static final int END = 32_000;
+    private static final int FIRST = 12_000;
+    private static final int USUAL_END = 32_768;
+    private static final int END = firstEphemeral();
 
-    /** A port belongs to the process that has locked its byte. {@code LoopbackPorts} of torture uses the same file. */
+    /** A port belongs to the process that has locked its byte. */
     private static final FileChannel LOCKS = openLocks();
 
     private FreePorts() {}
@@ -61,6 +63,16 @@ public final class FreePorts {
             return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private static int firstEphemeral() {
+        try {
+            String range = Files.readAllLines(Path.of("/proc/sys/net/ipv4/ip_local_port_range")).get(0);
+            int first = Integer.parseInt(range.split("\\s+", -1)[0]);
+            return first > FIRST + 1_000 ? first : USUAL_END;
+        } catch (IOException e) {
+            return USUAL_END;
         }
     }
 

@@ -5,8 +5,8 @@ import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.http.KvConnection;
 import io.trivet.bench.load.system.Target;
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.cluster.JavaProgram;
-import io.trivet.torture.cluster.LoopbackPorts;
 import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
 import java.net.Socket;
@@ -35,7 +35,7 @@ public final class ConstantTarget implements Target {
      * @param node the process id of a node, whose JVM options it gets too
      */
     public static ConstantTarget start(Path parent, long node, int valueBytes) {
-        URI endpoint = LoopbackPorts.endpoint();
+        URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
         List<String> arguments =
                 List.of(endpoint.getHost(), Integer.toString(endpoint.getPort()), Integer.toString(valueBytes));
         ConstantTarget target = new ConstantTarget(endpoint);

@@ -11,6 +11,7 @@ import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,7 +29,7 @@ class SurveyTest {
     void when_oneMemberIsSilent_then_anotherThatRestartsIsAskedAgain() throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
             Member silent = member("silent", frozen.getLocalPort());
-            Member restarting = member("restarting", closedPort());
+            Member restarting = member("restarting", FreePorts.one());
             NodeIdentity identity =
                     new NodeIdentity("restarting", "c", "of restarting", NodeIdentity.EMPTY, State.MEMBER, OWN);
             AtomicInteger asked = new AtomicInteger();
@@ -53,12 +54,6 @@ class SurveyTest {
             assertEquals(List.of("restarting"), found.starting());
             assertEquals(Map.of("silent", "timed out"), found.troubles());
             assertEquals(List.of(), found.unwilling());
-        }
-    }
-
-    private static int closedPort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -1,6 +1,6 @@
 package io.trivet.torture.etcd;
 
-import io.trivet.torture.cluster.LoopbackPorts;
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
@@ -27,7 +27,7 @@ record Etcd(URI address, Process process, ProcessBuilder launch) implements Auto
 
     /** Starts one with its data in a folder, and waits until it serves. */
     static Etcd start(Path folder) throws IOException {
-        List<Integer> ports = LoopbackPorts.pick(2);
+        List<Integer> ports = FreePorts.some(2);
         String client = "http://127.0.0.1:" + ports.get(0);
         String peer = "http://127.0.0.1:" + ports.get(1);
         List<String> command = List.of(

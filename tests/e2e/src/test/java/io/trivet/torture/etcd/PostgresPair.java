@@ -1,6 +1,6 @@
 package io.trivet.torture.etcd;
 
-import io.trivet.torture.cluster.LoopbackPorts;
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class PostgresPair implements AutoCloseable {
      */
     static PostgresPair start(Path folder, ClientAccess leaders) throws IOException {
         Postgres.handOver(folder);
-        List<Integer> ports = LoopbackPorts.pick(4);
+        List<Integer> ports = FreePorts.some(4);
         PostgresPair pair = new PostgresPair(List.of(
                 new Postgres("db1", folder, ports.subList(0, 2)), new Postgres("db2", folder, ports.subList(2, 4))));
         try {

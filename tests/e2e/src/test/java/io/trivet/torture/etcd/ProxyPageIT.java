@@ -3,9 +3,9 @@ package io.trivet.torture.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.LoopbackPorts;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
@@ -31,7 +31,7 @@ class ProxyPageIT {
     @TempDir
     private Path folder;
 
-    private final List<Integer> ports = LoopbackPorts.pick(3);
+    private final List<Integer> ports = FreePorts.some(3);
     private final String http = "127.0.0.1:" + ports.get(0);
     private final String https = "127.0.0.1:" + ports.get(1);
 

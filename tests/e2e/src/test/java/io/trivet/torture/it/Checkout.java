@@ -1,6 +1,6 @@
 package io.trivet.torture.it;
 
-import io.trivet.torture.cluster.LoopbackPorts;
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
@@ -64,7 +64,7 @@ record Checkout(Path root, List<Integer> ports) {
 
     private static Checkout of(Path root) throws IOException {
         Path project = ProjectRoot.find().folder();
-        List<Integer> ports = LoopbackPorts.pick(PORTS.size());
+        List<Integer> ports = FreePorts.some(PORTS.size());
         for (String folder : List.of("bin", "conf")) {
             Files.createDirectories(root.resolve(folder));
             try (DirectoryStream<Path> files =

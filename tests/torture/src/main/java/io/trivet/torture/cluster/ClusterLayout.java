@@ -35,7 +35,7 @@ final class ClusterLayout {
         Disk.unmountBelow(folder);
         LocalCluster.deleteTree(folder);
         Files.createDirectories(folder);
-        List<NodeAddress> members = namespaces == null ? LoopbackPorts.members(spec.nodes()) : namespaces.members();
+        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(spec.nodes()) : namespaces.members();
         Optional<Certificates> certificates =
                 spec.tls() ? Optional.of(Certificates.make(folder.resolve("tls"), members)) : Optional.empty();
         HttpClient http = KvClient.httpClient(clientThreads);

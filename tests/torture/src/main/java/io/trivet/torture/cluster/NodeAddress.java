@@ -1,11 +1,21 @@
 package io.trivet.torture.cluster;
 
+import io.trivet.testing.FreePorts;
 import java.net.URI;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** One member of a cluster, and where it listens. */
 public record NodeAddress(String id, String host, int raftPort, int httpPort) {
 
     static final String LOOPBACK = "127.0.0.1";
+
+    /** This many members, on free ports of the loopback address. */
+    public static List<NodeAddress> onLoopback(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> new NodeAddress("node" + i, LOOPBACK, FreePorts.one(), FreePorts.one()))
+                .toList();
+    }
 
     /** The address for the other members, {@code host:port}. */
     public String raft() {

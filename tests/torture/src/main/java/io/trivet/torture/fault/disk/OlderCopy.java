@@ -1,9 +1,9 @@
 package io.trivet.torture.fault.disk;
 
+import io.trivet.testing.FreePorts;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.LoopbackPorts;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.FaultRunner;
@@ -69,7 +69,7 @@ public final class OlderCopy extends DataFault {
     }
 
     private static void writeUnseen(NodeProcess keeper, NodeProcess forgetful) {
-        List<Integer> ports = LoopbackPorts.pick(2);
+        List<Integer> ports = FreePorts.some(2);
         String keepers = startAt(keeper, ports.get(0));
         String forgetfuls = startAt(forgetful, ports.get(1));
         KvClient client = keeper.client().at(ports.get(0));

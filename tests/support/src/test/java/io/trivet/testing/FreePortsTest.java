@@ -1,4 +1,4 @@
-package io.trivet.torture.cluster;
+package io.trivet.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -6,13 +6,13 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class LoopbackPortsTest {
+class FreePortsTest {
 
     @Test
     void when_nodesAreDown_then_noOtherClusterGetsTheirPorts() {
         Set<Integer> ports = new HashSet<>();
         for (int i = 0; i < 10; i++) {
-            ports.addAll(LoopbackPorts.pick(200));
+            ports.addAll(FreePorts.some(200));
         }
         assertEquals(2_000, ports.size());
     }
