@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.cli.Main;
 import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class CancelledRequestsTest {
     }
 
     private static void cancel(int port) {
-        try (RawHttp2 client = new RawHttp2(port)) {
+        try (RawHttp2 client = new RawHttp2(TestTls.connect(port))) {
             client.openWindow(0, 1 << 30);
             for (int i = 0; i < REQUESTS; i += AT_ONCE) {
                 for (int j = i; j < i + AT_ONCE; j++) {
@@ -71,7 +72,7 @@ class CancelledRequestsTest {
     }
 
     private static boolean serves(int port) {
-        try (RawHttp2 client = new RawHttp2(port)) {
+        try (RawHttp2 client = new RawHttp2(TestTls.connect(port))) {
             client.get("/readyz");
             return client.await(RawHttp2.HEADERS, 1).isOk();
         } catch (IOException e) {

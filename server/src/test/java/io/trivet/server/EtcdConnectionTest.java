@@ -16,9 +16,10 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawGrpc.Received;
-import io.trivet.server.RawHttp2.Frame;
 import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
+import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -218,7 +219,7 @@ class EtcdConnectionTest {
         Thread stop = new Thread(node::abandon);
         stop.start();
         assertEquals("GOAWAY " + Integer.MAX_VALUE, client.next(0).end());
-        RawHttp2 again = new RawHttp2(node.port()); // as clients do at once
+        RawHttp2 again = new RawHttp2(TestTls.connect(node.port())); // as clients do at once
         int late = client.begin(RawGrpc.PUT); // sent before the client has read that
         client.send(late, put("late", "x"));
         client.end(late);

@@ -19,6 +19,7 @@ import io.trivet.etcd.WatchProgressRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

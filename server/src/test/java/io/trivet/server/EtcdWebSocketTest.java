@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawWebSocket.Frame;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -290,7 +291,7 @@ class EtcdWebSocketTest {
         try (TestNode impatient = start("unfinished", "http.request_body_timeout=500ms");
                 RawWebSocket quiet = watch(impatient, "k", AS_ROOT);
                 RawWebSocket slow = watch(impatient, "k", AS_ROOT);
-                RawHttp2 grpc = new RawHttp2(impatient.port())) {
+                RawHttp2 grpc = new RawHttp2(TestTls.connect(impatient.port()))) {
             slow.sendUnfinished(RawWebSocket.TEXT, 1_000);
             grpc.post(1, "/etcdserverpb.Watch/Watch", "content-type", "application/grpc", "token", ROOT);
             grpc.send(0, 0, 1, "\0\0\0\1\0half");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -486,7 +487,7 @@ class HttpWireTest {
 
     @Test
     void when_clientUpgradesToHttp2_then_itsRequestWaitsUntilItHasBegun() throws Exception {
-        try (RawHttp2 http = RawHttp2.upgrade(node.port(), "/v1/kv/upgraded")) {
+        try (RawHttp2 http = RawHttp2.upgrade(TestTls.connect(node.port()), "/v1/kv/upgraded")) {
             assertEquals(201, put("upgraded", "late"));
             http.begin();
             assertEquals("late", new String(http.await(RawHttp2.DATA, 1).payload(), StandardCharsets.UTF_8));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -66,7 +67,7 @@ class IdleTimeoutTest {
 
     @Test
     void when_aClientAsksForHttp2AndDoesNotBegin_then_itsConnectionIsClosed() throws IOException {
-        try (RawHttp2 client = RawHttp2.upgrade(node.port(), "/v1/kv/none")) {
+        try (RawHttp2 client = RawHttp2.upgrade(TestTls.connect(node.port()), "/v1/kv/none")) {
             client.awaitEnd();
         }
     }

@@ -3,8 +3,9 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.RawHttp2.Frame;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
+import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ class QuietClientTest {
     }
 
     private RawHttp2 connect() throws IOException {
-        RawHttp2 client = new RawHttp2(node.port());
+        RawHttp2 client = new RawHttp2(TestTls.connect(node.port()));
         clients.add(client);
         return client;
     }
@@ -135,7 +136,7 @@ class QuietClientTest {
         RawHttp2 cancelled = connect();
         cancelled.get("/v1/kv/none?wait=60s");
         cancelled.reset();
-        cancelled.send(RawHttp2.PING, 0, 0, "12345678");
+        cancelled.ping();
         cancelled.awaitEnd();
         for (AutoCloseable client : clients) {
             ((RawHttp2) client).awaitEnd();

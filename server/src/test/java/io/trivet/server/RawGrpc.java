@@ -2,7 +2,8 @@ package io.trivet.server;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.trivet.server.RawHttp2.Frame;
+import io.trivet.testing.RawHttp2;
+import io.trivet.testing.RawHttp2.Frame;
 import io.undertow.protocols.http2.HpackDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class RawGrpc implements AutoCloseable {
     }
 
     RawGrpc(int port) throws IOException {
-        http2 = new RawHttp2(port);
+        http2 = new RawHttp2(TestTls.connect(port));
     }
 
     /** Begins a call; returns its stream. */

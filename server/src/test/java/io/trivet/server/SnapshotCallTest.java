@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -198,7 +199,7 @@ class SnapshotCallTest {
             node.awaitReady();
             fill(node, 1);
             node.restartWith("http.idle_timeout=500ms");
-            try (RawHttp2 client = new RawHttp2(node.port())) {
+            try (RawHttp2 client = new RawHttp2(TestTls.connect(node.port()))) {
                 client.get("/v1/snapshot");
                 assertEquals(RawHttp2.INITIAL_WINDOW, client.awaitReset());
             }

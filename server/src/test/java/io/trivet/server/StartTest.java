@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -32,9 +33,9 @@ class StartTest {
                 cluster.stop(i);
             }
             cluster.start(0);
-            try (RawHttp2 waiting = new RawHttp2(cluster.port(0));
-                    RawHttp2 eager = new RawHttp2(cluster.port(0))) {
-                waiting.send(RawHttp2.PING, 0, 0, "12345678");
+            try (RawHttp2 waiting = new RawHttp2(TestTls.connect(cluster.port(0)));
+                    RawHttp2 eager = new RawHttp2(TestTls.connect(cluster.port(0)))) {
+                waiting.ping();
                 eager.get("/livez");
                 assertTrue(eager.await(RawHttp2.HEADERS, 1).isOk());
                 assertFalse(waiting.hasMore());

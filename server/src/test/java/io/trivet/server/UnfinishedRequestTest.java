@@ -3,6 +3,7 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

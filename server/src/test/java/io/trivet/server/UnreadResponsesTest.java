@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class UnreadResponsesTest {
         node = new TestNode(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=" + LIMIT_MIB + "MiB");
         node.awaitReady();
         put("large", MIB);
-        stalled = new RawHttp2(node.port());
+        stalled = new RawHttp2(TestTls.connect(node.port()));
     }
 
     @AfterEach
@@ -93,7 +94,7 @@ class UnreadResponsesTest {
 
     /** Reads what has come for the stalled client, which opens no window. */
     private boolean hasReset() throws IOException {
-        stalled.send(RawHttp2.PING, 0, 0, "12345678");
+        stalled.ping();
         RawHttp2.Frame frame = stalled.next();
         while (frame.type() != RawHttp2.PING && frame.type() != RawHttp2.RST_STREAM) {
             frame = stalled.next();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,14 +163,14 @@ class WaitTest {
         left.close();
         awaitWaits(0);
         await(node, "trivet_http_requests_in_flight 1.0"); // which is this question
-        try (RawHttp2 waiting = new RawHttp2(node.port())) {
+        try (RawHttp2 waiting = new RawHttp2(TestTls.connect(node.port()))) {
             waiting.get(path + "?wait=60s");
             awaitWaits(1);
             waiting.reset();
             awaitWaits(0);
             await(node, "trivet_http_requests_in_flight 1.0");
         }
-        try (RawHttp2 waiting = new RawHttp2(node.port())) {
+        try (RawHttp2 waiting = new RawHttp2(TestTls.connect(node.port()))) {
             waiting.get(path + "?wait=60s");
             awaitWaits(1);
         }

@@ -11,6 +11,7 @@ import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.WatchClient.Event;
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Eventually;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -351,13 +352,13 @@ class WatchTest {
         awaitWatches(1);
         left.close();
         awaitWatches(0);
-        try (RawHttp2 watch = new RawHttp2(node.port())) {
+        try (RawHttp2 watch = new RawHttp2(TestTls.connect(node.port()))) {
             watch.get("/v1/watch?prefix=" + prefix);
             awaitWatches(1);
             watch.reset();
             awaitWatches(0);
         }
-        try (RawHttp2 watch = new RawHttp2(node.port())) {
+        try (RawHttp2 watch = new RawHttp2(TestTls.connect(node.port()))) {
             watch.get("/v1/watch?prefix=" + prefix);
             awaitWatches(1);
         }

@@ -2,6 +2,7 @@ package io.trivet.torture.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -104,8 +105,8 @@ public final class KvClient implements RecordCalls {
     }
 
     /** Opens a connection over HTTP/2 to the same node, with the same token. */
-    public Http2Connection http2() throws IOException {
-        return new Http2Connection(base, token);
+    public RawHttp2 http2() throws IOException {
+        return RawHttp2.connect(base, token);
     }
 
     /** {@code GET /v1/kv/key}. */

@@ -1,6 +1,6 @@
 package io.trivet.torture.fault.client;
 
-import io.trivet.torture.client.Http2Connection;
+import io.trivet.testing.RawHttp2;
 import io.trivet.torture.fault.FaultRunner;
 import java.io.IOException;
 import java.util.List;
@@ -10,7 +10,7 @@ enum ClientFault {
     /** Requests whose bodies never come. The last ones announce less and less, and so take whatever memory is left. */
     UNSENT_BODIES {
         @Override
-        void send(Http2Connection connection) throws IOException {
+        void send(RawHttp2 connection) throws IOException {
             for (int i = 0; i < REQUESTS; i++) {
                 connection.request("PUT", UPLOAD, LARGEST);
             }
@@ -22,7 +22,7 @@ enum ClientFault {
     /** Requests for more than the window lets through, which never opens. */
     UNREAD_ANSWERS {
         @Override
-        void send(Http2Connection connection) throws IOException {
+        void send(RawHttp2 connection) throws IOException {
             for (String key : List.of(LARGE_KEY, Neighbour.KEY)) {
                 for (int i = 0; i < REQUESTS; i++) {
                     connection.request("GET", KEYS + key, 0);
@@ -33,7 +33,7 @@ enum ClientFault {
     /** Pings, and no request. */
     IDLENESS {
         @Override
-        void send(Http2Connection connection) throws IOException {
+        void send(RawHttp2 connection) throws IOException {
             for (int i = 0; i < REQUESTS; i++) {
                 connection.ping();
             }
@@ -42,9 +42,9 @@ enum ClientFault {
     /** Uploads that end with the connection. */
     BROKEN_UPLOADS {
         @Override
-        void send(Http2Connection connection) throws IOException {
+        void send(RawHttp2 connection) throws IOException {
             for (int i = 0; i < REQUESTS; i++) {
-                connection.data(connection.request("PUT", UPLOAD, LARGEST), new byte[SENT], false);
+                connection.send(RawHttp2.DATA, 0, connection.request("PUT", UPLOAD, LARGEST), SENT);
             }
             connection.close();
         }
@@ -52,12 +52,12 @@ enum ClientFault {
     /** Uploads that are cancelled while a part is still on its way, and cancellations of requests that were never sent. */
     CANCELLED_UPLOADS {
         @Override
-        void send(Http2Connection connection) throws IOException {
+        void send(RawHttp2 connection) throws IOException {
             for (int i = 0; i < REQUESTS; i++) {
                 int stream = connection.request("PUT", UPLOAD, LARGEST);
-                connection.cancel(stream);
-                connection.data(stream, new byte[SENT], false);
-                connection.cancel(stream + NOT_YET_OPENED);
+                connection.reset(stream);
+                connection.send(RawHttp2.DATA, 0, stream, SENT);
+                connection.reset(stream + NOT_YET_OPENED);
             }
         }
     };
@@ -74,11 +74,11 @@ enum ClientFault {
 
     static final String LARGE_VALUE = "x".repeat(LARGEST);
 
-    private static final int SENT = 512;
+    private static final String SENT = "\0".repeat(512);
     private static final int NOT_YET_OPENED = 1_000;
 
     /** Sends all that such a client sends, or less if the node ends the connection, as it may. */
-    void sendOn(Http2Connection connection) {
+    void sendOn(RawHttp2 connection) {
         try {
             send(connection);
         } catch (IOException e) {
@@ -86,5 +86,5 @@ enum ClientFault {
         }
     }
 
-    abstract void send(Http2Connection connection) throws IOException;
+    abstract void send(RawHttp2 connection) throws IOException;
 }

@@ -1,6 +1,6 @@
 package io.trivet.torture.fault.client;
 
-import io.trivet.torture.client.Http2Connection;
+import io.trivet.testing.RawHttp2;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.fault.Fault;
@@ -52,7 +52,7 @@ public final class Http2Clients implements Fault {
         }
         node.client().put(ClientFault.LARGE_KEY, ClientFault.LARGE_VALUE, WriteOptions.PLAIN);
         for (ClientFault fault : ClientFault.values()) {
-            try (Http2Connection connection = node.client().http2()) {
+            try (RawHttp2 connection = node.client().http2()) {
                 fault.sendOn(connection);
                 requireService(injection, node, neighbour, "during " + fault);
             } catch (IOException e) {

@@ -2,7 +2,8 @@ package io.trivet.torture.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.torture.client.Http2Connection.Frame;
+import io.trivet.testing.RawHttp2;
+import io.trivet.testing.RawHttp2.Frame;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
 import io.undertow.server.HttpServerExchange;
@@ -15,9 +16,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Undertow understands what the connection sends, and what it answers is found. */
-class Http2ConnectionTest {
+class RawHttp2Test {
 
-    private static final byte[] HALF = "half".getBytes(StandardCharsets.US_ASCII);
+    private static final String HALF = "half";
 
     private static Undertow server;
     private static URI address;
@@ -27,7 +28,7 @@ class Http2ConnectionTest {
         server = Undertow.builder()
                 .addHttpListener(0, "127.0.0.1")
                 .setServerOption(UndertowOptions.ENABLE_HTTP2, true)
-                .setHandler(Http2ConnectionTest::echo)
+                .setHandler(RawHttp2Test::echo)
                 .build();
         server.start();
         InetSocketAddress bound =
@@ -51,7 +52,7 @@ class Http2ConnectionTest {
     @Test
     void when_aRequestIsSent_then_itIsAnsweredOnItsStream() throws IOException {
         String longPath = "/" + "k".repeat(1_000);
-        try (Http2Connection connection = new Http2Connection(address, "secret")) {
+        try (RawHttp2 connection = RawHttp2.connect(address, "secret")) {
             int first = connection.request("GET", "/a", 0);
             assertEquals("GET /a Bearer secret ", answer(connection, first));
             assertEquals(
@@ -61,29 +62,29 @@ class Http2ConnectionTest {
 
     @Test
     void when_aBodyComesInParts_then_itIsOne() throws IOException {
-        try (Http2Connection connection = new Http2Connection(address, "")) {
-            int stream = connection.request("PUT", "/b", 2L * HALF.length);
-            connection.data(stream, HALF, false);
-            connection.data(stream, HALF, true);
+        try (RawHttp2 connection = RawHttp2.connect(address, "")) {
+            int stream = connection.request("PUT", "/b", 2L * HALF.length());
+            connection.send(RawHttp2.DATA, 0, stream, HALF);
+            connection.send(RawHttp2.DATA, RawHttp2.END_STREAM, stream, HALF);
             assertEquals("PUT /b null halfhalf", answer(connection, stream));
         }
     }
 
     @Test
     void when_aRequestIsCancelled_then_theNextIsAnswered() throws IOException {
-        try (Http2Connection connection = new Http2Connection(address, "")) {
-            connection.cancel(connection.request("PUT", "/c", HALF.length));
+        try (RawHttp2 connection = RawHttp2.connect(address, "")) {
+            connection.reset(connection.request("PUT", "/c", HALF.length()));
             connection.ping();
             assertEquals("GET /d null ", answer(connection, connection.request("GET", "/d", 0)));
         }
     }
 
     /** The content that is sent on a stream until it ends. */
-    private static String answer(Http2Connection connection, int stream) throws IOException {
+    private static String answer(RawHttp2 connection, int stream) throws IOException {
         StringBuilder content = new StringBuilder();
         while (true) {
             Frame frame = connection.next();
-            if (frame.stream() == stream && frame.type() == Http2Connection.DATA) {
+            if (frame.stream() == stream && frame.type() == RawHttp2.DATA) {
                 content.append(new String(frame.payload(), StandardCharsets.US_ASCII));
             }
             if (frame.stream() == stream && frame.endsStream()) {
