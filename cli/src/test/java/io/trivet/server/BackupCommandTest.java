@@ -13,8 +13,8 @@ import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -124,7 +124,7 @@ class BackupCommandTest {
         for (int i = firstKey; i < firstKey + 45; i++) {
             put(node, "k" + i, "value");
         }
-        Eventually.holds(
+        Poll.until(
                 () -> !snapshots(snapshots).isEmpty() && !snapshots(snapshots).equals(before));
     }
 
@@ -565,7 +565,7 @@ class BackupCommandTest {
         try (TestCluster cluster = new TestCluster(folder)) {
             cluster.stop(1);
             cluster.stop(2);
-            Eventually.holds(() -> cluster.ask(0, "GET", "/readyz", "").text().contains("no leader is known"));
+            Poll.until(() -> cluster.ask(0, "GET", "/readyz", "").text().contains("no leader is known"));
             assertEquals(200, cluster.ask(0, "POST", snapshot, "{}").status());
 
             cluster.stop(0);
@@ -619,7 +619,7 @@ class BackupCommandTest {
     private static void awaitMembersAreWritten(TestNode node) throws Exception {
         String body = "{\"id\":\"solo\",\"raft\":\"127.0.0.1:1\",\"http\":\"127.0.0.1:2\"}";
         String add = "POST /v1/cluster/members" + END + "Content-Length: " + body.length() + "\r\n\r\n" + body;
-        Eventually.holds(() -> RawHttp.exchange(node.port(), add).text().contains("member_exists"));
+        Poll.until(() -> RawHttp.exchange(node.port(), add).text().contains("member_exists"));
     }
 
     private static RawHttp.Answer get(TestNode node, String path) throws IOException {

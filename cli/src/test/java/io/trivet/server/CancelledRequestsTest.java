@@ -3,8 +3,8 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,9 +45,9 @@ class CancelledRequestsTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            Eventually.holds(() -> serves(port));
+            Poll.until(() -> serves(port));
             cancel(port);
-            Eventually.holds(() -> Files.readString(log).contains("requests were cancelled on it"));
+            Poll.until(() -> Files.readString(log).contains("requests were cancelled on it"));
             assertTrue(serves(port), () -> "the node does not serve; it runs: " + node.isAlive());
         } finally {
             node.destroyForcibly().waitFor();

@@ -11,8 +11,8 @@ import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.cli.Main;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -98,7 +98,7 @@ class MigrateCommandTest {
     }
 
     private void awaitEqual() throws Exception {
-        Eventually.holds(() -> content(etcd).equals(content(node)));
+        Poll.until(() -> content(etcd).equals(content(node)));
     }
 
     @Test

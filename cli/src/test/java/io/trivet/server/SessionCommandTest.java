@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.JavaProcess;
+import io.trivet.testing.Poll;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -99,7 +99,7 @@ class SessionCommandTest {
     /** The id that a script writes to the file "pid", which is there before its line. */
     private long writtenPid() throws Exception {
         Path file = folder.resolve("pid");
-        Eventually.holds(() -> Files.exists(file) && Files.readString(file).endsWith("\n"));
+        Poll.until(() -> Files.exists(file) && Files.readString(file).endsWith("\n"));
         return Long.parseLong(text("pid"));
     }
 
@@ -127,7 +127,7 @@ class SessionCommandTest {
     void when_aWatchBeginsWithWhatThereIs_then_eachChangeIsThereAtOnce() throws Exception {
         put("live/a", "1");
         CompletableFuture<Ended> watch = runBeside("watch", "live/", "--initial", "--limit", "2");
-        Eventually.holds(() -> out.toString(StandardCharsets.UTF_8).endsWith("\tput\tlive/a\t1\n"));
+        Poll.until(() -> out.toString(StandardCharsets.UTF_8).endsWith("\tput\tlive/a\t1\n"));
         put("live/b", "2");
         assertTrue(watch.get().out.endsWith("\tput\tlive/b\t2\n"), out::toString);
         assertEquals(0, watch.get().code);
@@ -157,7 +157,7 @@ class SessionCommandTest {
     void when_aCommandNeedsALock_then_itHasThatUntilItEnds() throws Exception {
         String script = "echo \"$TRIVET_LOCK $TRIVET_LOCK_KEY\" > " + folder + "/got; " + awaitGo() + "; exit 7";
         CompletableFuture<Ended> first = runBeside("lock", "lock/a b", "--value", "me", "--", "sh", "-c", script);
-        Eventually.holds(() -> Files.exists(folder.resolve("got")));
+        Poll.until(() -> Files.exists(folder.resolve("got")));
         Ended second = run("lock", "lock/a b", "--wait", "0", "--", "false");
         assertEquals(1, second.code);
         assertEquals("trivet: lock/a b is locked, by me", second.err.strip());
@@ -251,7 +251,7 @@ class SessionCommandTest {
         String script = "(" + awaitGo() + ") & echo $$ > " + folder + "/pid; exit 3";
         CompletableFuture<Ended> lock = runBeside("lock", "rest/a", "--", "sh", "-c", script);
         long command = writtenPid();
-        Eventually.holds(() -> ProcessHandle.of(command).isEmpty());
+        Poll.until(() -> ProcessHandle.of(command).isEmpty());
         assertEquals(1, run("lock", "rest/a", "--wait", "0", "--", "true").code);
         Files.createFile(folder.resolve("go"));
         assertEquals(3, lock.get().code, () -> lock.join().err);
@@ -295,7 +295,7 @@ class SessionCommandTest {
         put("both/a", "old");
         String editor = "f() { echo mine > \"$1\"; touch " + folder + "/open; " + awaitGo() + "; }; f";
         CompletableFuture<Ended> edit = runBeside("edit", "both/a", "--editor", editor);
-        Eventually.holds(() -> Files.exists(folder.resolve("open")));
+        Poll.until(() -> Files.exists(folder.resolve("open")));
         put("both/a", "theirs");
         Files.createFile(folder.resolve("go"));
         assertEquals(1, edit.get().code);

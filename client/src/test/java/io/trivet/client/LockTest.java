@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -112,12 +112,6 @@ class LockTest {
         }
     }
 
-    private static void awaitRequest(FakeNode node) throws InterruptedException {
-        while (node.waiting() == 0) {
-            Thread.sleep(10);
-        }
-    }
-
     /** The first request may have been granted the lock, so the second asks with the same key, which tells. */
     private static void assertGivenBack(FakeNode node) throws InterruptedException {
         String once = node.take().headers().get("idempotency-key");
@@ -135,7 +129,7 @@ class LockTest {
                     new FutureTask<>(() -> assertThrows(OutcomeUnknownException.class, () -> client.lock("job")));
             Thread waiter = new Thread(end);
             waiter.start();
-            awaitRequest(node);
+            Poll.until(() -> node.waiting() > 0);
             waiter.interrupt();
             end.get();
             assertGivenBack(node);
@@ -147,7 +141,7 @@ class LockTest {
         try (FakeNode node = new FakeNode(SILENCE, GRANTED)) {
             TrivetClient client = Clients.of(clock, TIMEOUT, node.uri());
             var lock = client.async().tryLock("job", Duration.ZERO, o -> {});
-            awaitRequest(node);
+            Poll.until(() -> node.waiting() > 0);
             lock.cancel(false);
             client.close();
             assertGivenBack(node);
@@ -211,7 +205,7 @@ class LockTest {
         try {
             new Thread(group, program).start();
             assertEquals(7, program.get());
-            Eventually.holds(() -> group.activeCount() == 0);
+            Poll.until(() -> group.activeCount() == 0);
         } finally {
             server.stop(0);
         }
@@ -230,10 +224,8 @@ class LockTest {
             assertInstanceOf(
                     OutcomeUnknownException.class,
                     assertThrows(Exception.class, pending::get).getCause());
-            while (Thread.getAllStackTraces().keySet().stream()
-                    .anyMatch(thread -> thread.getName().equals("trivet-client"))) {
-                Thread.sleep(10);
-            }
+            Poll.until(() -> Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().equals("trivet-client")));
         }
     }
 }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.http.ServedCalls;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -301,7 +301,7 @@ class AuditTest {
 
     /** The same text once it is there. */
     private static String await(Path file, Predicate<String> expected) throws Exception {
-        Eventually.holds(() -> expected.test(Files.readString(file)));
+        Poll.until(() -> expected.test(Files.readString(file)));
         return Files.readString(file);
     }
 

@@ -3,7 +3,7 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -21,18 +21,18 @@ class BehindClusterTest {
     @Test
     void when_membersStop_then_theLeaderAndThenTheLastMemberTellGrowingFigures(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = new TestCluster(folder, null, "raft.freshness_probe_interval=100ms")) {
-            Eventually.holds(() -> lead(cluster, "n1"));
-            Eventually.holds(() -> gauges(cluster, 1).size() == 3);
-            Eventually.holds(() -> lead(cluster, "n0"));
-            Eventually.holds(() -> gauges(cluster, 0).equals(Map.of("n0", 0.0, "n1", 0.0, "n2", 0.0)));
-            Eventually.holds(() -> gauges(cluster, 1).equals(Map.of("n1", 0.0)));
+            Poll.until(() -> lead(cluster, "n1"));
+            Poll.until(() -> gauges(cluster, 1).size() == 3);
+            Poll.until(() -> lead(cluster, "n0"));
+            Poll.until(() -> gauges(cluster, 0).equals(Map.of("n0", 0.0, "n1", 0.0, "n2", 0.0)));
+            Poll.until(() -> gauges(cluster, 1).equals(Map.of("n1", 0.0)));
 
             cluster.stop(2);
-            Eventually.holds(() -> seconds(cluster, 2) > 1 && gauges(cluster, 0).get("n2") > 1);
+            Poll.until(() -> seconds(cluster, 2) > 1 && gauges(cluster, 0).get("n2") > 1);
             assertEquals(0, seconds(cluster, 1));
 
             cluster.stop(1);
-            Eventually.holds(() -> gauges(cluster, 0).get("n0") > 1);
+            Poll.until(() -> gauges(cluster, 0).get("n0") > 1);
         }
     }
 

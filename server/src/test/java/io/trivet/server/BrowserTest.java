@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,7 +178,7 @@ class BrowserTest {
     @Test
     @Order(Order.DEFAULT + 1) // the second point comes 20 s after the node's start
     void when_nodeHasAPast_then_theKeyboardMovesThroughItsCharts() throws Exception {
-        Eventually.holds(() -> history().path("times").size() >= 2);
+        Poll.until(() -> history().path("times").size() >= 2);
         browser.open(node.uri("/ui/#cluster"));
         browser.see("will stop if solo fails");
         browser.see("Memory in use");
@@ -244,7 +244,7 @@ class BrowserTest {
             browser.type("Token", root);
             browser.click("Sign in");
             browser.see("There are no keys yet.");
-            Eventually.holds(
+            Poll.until(
                     () -> { // n1 reports to n0 every 10 s
                         cluster.ask(1, "PUT", "/v1/kv/%3Cimg%20src=p%3E/a", "v", "Authorization", "Bearer " + writer);
                         String load = cluster.ask(0, "GET", "/v1/cluster/load", "", "Authorization", "Bearer " + root)
@@ -266,8 +266,7 @@ class BrowserTest {
             browser.click("What to do");
             browser.see("its process does not run");
             browser.see("needs attention. A node is unreachable.");
-            Eventually.holds(
-                    () -> browser.run("return document.title").equals("⚠ A node is unreachable · Help · Trivet"));
+            Poll.until(() -> browser.run("return document.title").equals("⚠ A node is unreachable · Help · Trivet"));
 
             browser.click("Tokens");
             browser.click("Sign out");

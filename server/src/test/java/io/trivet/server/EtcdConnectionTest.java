@@ -17,7 +17,7 @@ import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawGrpc.Received;
 import io.trivet.server.http.connection.ClientConnections;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
@@ -154,7 +154,7 @@ class EtcdConnectionTest {
             pings += next.type() == RawHttp2.PING ? 1 : 0;
         }
         put("k");
-        Eventually.holds(() -> metric("trivet_watches 0.0"));
+        Poll.until(() -> metric("trivet_watches 0.0"));
         silent.close();
     }
 
@@ -190,7 +190,7 @@ class EtcdConnectionTest {
         client.call(RawGrpc.PUT, put("large", "x".repeat(MIB)), PutResponse.parser());
         assertEquals("RST_STREAM 2", client.next(unread).end());
         put("k");
-        Eventually.holds(() -> metric("trivet_watches 0.0"));
+        Poll.until(() -> metric("trivet_watches 0.0"));
     }
 
     /** Nobody leads, so the call has had no answer yet. */
@@ -202,9 +202,9 @@ class EtcdConnectionTest {
                 RawHttp2.END_STREAM,
                 observe,
                 RawGrpc.text(LeaderRequest.newBuilder().setName(utf8("e")).build()));
-        Eventually.holds(() -> metric("trivet_watches 1.0"));
+        Poll.until(() -> metric("trivet_watches 1.0"));
         client.http2.reset(observe);
-        Eventually.holds(() -> metric("trivet_watches 0.0"));
+        Poll.until(() -> metric("trivet_watches 0.0"));
     }
 
     @Test
@@ -281,7 +281,7 @@ class EtcdConnectionTest {
         stop.start();
         assertEquals("GOAWAY " + Integer.MAX_VALUE, client.next(0).end());
         assertEquals("GOAWAY " + range, client.next(0).end());
-        Eventually.holds(() -> RawHttp.status(node.port(), "GET /v1/kv/k HTTP/1.1\r\nHost: x\r\n\r\n") == 503);
+        Poll.until(() -> RawHttp.status(node.port(), "GET /v1/kv/k HTTP/1.1\r\nHost: x\r\n\r\n") == 503);
         client.http2.openWindow(range, 4 * MIB);
         assertEquals(4, client.next(range).as(RangeResponse.parser()).getKvsCount());
         assertEquals("0 ", client.next(range).end());

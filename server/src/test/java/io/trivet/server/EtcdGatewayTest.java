@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -263,7 +263,7 @@ class EtcdGatewayTest {
                 },
                 OwnThread::run);
         String queue = "{'key':'<l/>','range_end':'<l0>','count_only':true}";
-        Eventually.holds(() -> call("kv/range", queue).path("count").asText().equals("2"));
+        Poll.until(() -> call("kv/range", queue).path("count").asText().equals("2"));
         assertFalse(second.isDone());
         call("lock/unlock", "{'key':'" + first + "'}");
         assertFalse(second.get().path("key").asText().equals(first));

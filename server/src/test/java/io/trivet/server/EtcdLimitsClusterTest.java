@@ -21,7 +21,7 @@ import io.trivet.etcd.TxnResponse;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,7 +77,7 @@ class EtcdLimitsClusterTest {
             client.next(delete(client, "left/", "1m")); // it has a millisecond, and is told that this is over
         }
         try (RawGrpc client = new RawGrpc(cluster.port(2))) {
-            Eventually.holds(() -> keys(client, "left/", 1).isEmpty());
+            Poll.until(() -> keys(client, "left/", 1).isEmpty());
         }
     }
 

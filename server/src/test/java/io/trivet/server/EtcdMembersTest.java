@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -64,6 +64,6 @@ class EtcdMembersTest {
     }
 
     private void add(String member) throws Exception {
-        Eventually.holds(() -> node.send("POST", "/v1/cluster/members", member).statusCode() == 201);
+        Poll.until(() -> node.send("POST", "/v1/cluster/members", member).statusCode() == 201);
     }
 }

@@ -18,7 +18,7 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchProgressRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -309,7 +309,7 @@ class EtcdWatchTest {
             }
             int calls = client.begin(RawGrpc.WATCH);
             long[] oldest = new long[1];
-            Eventually.holds(() -> {
+            Poll.until(() -> {
                 client.send(calls, request(key("k").setStartRevision(2)));
                 WatchResponse created = client.next(calls).as(WatchResponse.parser());
                 assertTrue(created.getCreated() && !created.getCanceled());

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawWebSocket.Frame;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -61,7 +61,7 @@ class EtcdWebSocketTest {
     }
 
     private static void awaitNoCall(TestNode of) throws Exception {
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             String metrics =
                     RawHttp.exchange(of.port(), "GET /metrics HTTP/1.0\r\n\r\n").text();
             return metrics.contains("\ntrivet_watches 0.0")
@@ -228,7 +228,7 @@ class EtcdWebSocketTest {
                 assertEquals(600, client.message().at("/result/TTL").asInt());
             }
         }
-        Eventually.holds(() -> Files.readString(folder.resolve("audit.log")).contains("/v3/lease/keepalive"));
+        Poll.until(() -> Files.readString(folder.resolve("audit.log")).contains("/v3/lease/keepalive"));
     }
 
     @Test
@@ -318,13 +318,12 @@ class EtcdWebSocketTest {
             one.sendUnfinished(RawWebSocket.BINARY, 24_000);
             other.sendUnfinished(RawWebSocket.TEXT, 24_000);
 
-            Eventually.holds(() -> RawHttp.exchange(small.port(), "GET /metrics HTTP/1.0\r\n\r\n")
+            Poll.until(() -> RawHttp.exchange(small.port(), "GET /metrics HTTP/1.0\r\n\r\n")
                     .text()
                     .contains("\ntrivet_watches 1.0"));
-            Eventually.holds(
-                    () -> small.send("PUT", "/v1/kv/long", "x".repeat(1_000), "Authorization", "Bearer " + ROOT)
-                                    .statusCode()
-                            < 300);
+            Poll.until(() -> small.send("PUT", "/v1/kv/long", "x".repeat(1_000), "Authorization", "Bearer " + ROOT)
+                            .statusCode()
+                    < 300);
         }
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +69,7 @@ class HttpLockTest {
 
     /** Blocks until so many wait, and the log knows of them. */
     private void awaitWaiting(int count) throws Exception {
-        Eventually.holds(() -> send("GET", "/metrics", "").body().contains("\ntrivet_locks_waiting " + count + ".0"));
+        Poll.until(() -> send("GET", "/metrics", "").body().contains("\ntrivet_locks_waiting " + count + ".0"));
         send("PUT", "/v1/kv/after", "");
     }
 

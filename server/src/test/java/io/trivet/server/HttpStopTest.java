@@ -12,8 +12,8 @@ import io.trivet.server.http.HttpServer;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -75,7 +75,7 @@ class HttpStopTest {
                 clients.add(client);
             }
             if (i == 0) { // a TLS handshake may take longer than any of the pauses
-                Eventually.holds(() -> !answers.isEmpty());
+                Poll.until(() -> !answers.isEmpty());
             }
             Thread.sleep(i % 10);
             server.stop();

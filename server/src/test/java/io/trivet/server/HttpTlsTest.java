@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.KeyMaterial;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetSocketAddress;
@@ -55,7 +55,7 @@ class HttpTlsTest {
         all.addAll(List.of(overrides));
         Path own = Files.createTempDirectory(folder, "node"); // each has ports of its own
         node = new TestNode(own, all.toArray(String[]::new));
-        Eventually.holds(() -> isReady(client));
+        Poll.until(() -> isReady(client));
     }
 
     /** On a busy machine the first handshake may take longer than the node waits for it. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -149,7 +149,7 @@ class HttpWireTest {
                 http.send("PUT /v1/kv/away HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\nhello");
             }
         }
-        Eventually.holds(() -> put("after-away", "x") < 300);
+        Poll.until(() -> put("after-away", "x") < 300);
         assertEquals(404, RawHttp.status(node.port(), "GET /v1/kv/away" + END + "\r\n"));
     }
 
@@ -305,7 +305,7 @@ class HttpWireTest {
             String get = "GET /v1/kv/large" + END + "\r\n";
             List<RawHttp> idle = new ArrayList<>();
             try {
-                Eventually.holds(
+                Poll.until(
                         () -> { // the last request may overtake those before, and leave room
                             for (int i = 0; i < 6; i++) {
                                 RawHttp http = new RawHttp(large.port());
@@ -327,7 +327,7 @@ class HttpWireTest {
                     http.close();
                 }
             }
-            Eventually.holds(() -> RawHttp.status(large.port(), get) == 200);
+            Poll.until(() -> RawHttp.status(large.port(), get) == 200);
         }
     }
 

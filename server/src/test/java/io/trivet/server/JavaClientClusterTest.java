@@ -13,7 +13,7 @@ import io.trivet.client.Transaction;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.Watch;
 import io.trivet.client.WatchEvent;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ class JavaClientClusterTest {
             while (events.size() < WRITES) {
                 int next = Math.min(WRITES, events.size() + 10);
                 relay.cut();
-                Eventually.holds(() -> events.size() >= next);
+                Poll.until(() -> events.size() >= next);
             }
         } catch (Exception e) {
             throw new CompletionException(e);

@@ -30,7 +30,7 @@ import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LockList;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -261,7 +261,7 @@ class JavaClientTest {
     /** Blocks until more is left of a lease than a moment before. */
     private static void awaitRenewal(Lease lease) throws Exception {
         AtomicReference<Duration> left = new AtomicReference<>(Duration.ofDays(1));
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             Duration now = client.leaseStatus(lease.id()).orElseThrow().ttl();
             return now.compareTo(left.getAndSet(now)) > 0;
         });
@@ -326,7 +326,7 @@ class JavaClientTest {
         try (Lock first = client.lock("listed/a", o -> o.value("ann"));
                 Lock second = client.lock("listed/b", o -> o.value("x".repeat(300)))) {
             next = client.async().tryLock("listed/a", Duration.ofMinutes(5), o -> o.value("bob"));
-            Eventually.holds(() -> client.locks(range).locks().get(0).waiting() == 1);
+            Poll.until(() -> client.locks(range).locks().get(0).waiting() == 1);
             LockList all = client.locks(range);
             assertTrue(all.complete());
             assertFalse(all.more());

@@ -17,7 +17,7 @@ import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Token;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +94,7 @@ class JavaClientTokenTest {
         try (TestNode node = new TestNode(folder, "auth.root_token=" + ROOT)) {
             node.awaitReady();
             try (TrivetClient root = client(node, ROOT)) {
-                Eventually.holds(() -> root.status().level() == Level.NEWEST);
+                Poll.until(() -> root.status().level() == Level.NEWEST);
                 Token.Created made = root.createToken("billing", Permission.readPrefix("billing/"));
                 try (TrivetClient billing = client(node, made.secret());
                         Lock visible = root.lock("billing/run");
@@ -102,7 +102,7 @@ class JavaClientTokenTest {
                     assertEquals(List.of(visible.key(), hidden.key()), lockedKeys(root));
                     assertEquals(List.of(visible.key()), lockedKeys(billing));
                     assertEquals("solo", billing.history().node());
-                    Eventually.holds(() -> {
+                    Poll.until(() -> {
                         assertRefused("forbidden", billing::clusterLoad);
                         return root.load().refusedClients().stream()
                                 .anyMatch(refused -> refused.tokenName().equals("billing"));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -66,7 +66,7 @@ class JavaManualTest {
         node = new TestNode(folder.resolve("node"), "auth.root_token=" + ROOT_TOKEN);
         node.awaitReady();
         try (TrivetClient client = client()) {
-            Eventually.holds(() -> client.status().level() == Level.NEWEST);
+            Poll.until(() -> client.status().level() == Level.NEWEST);
         }
     }
 

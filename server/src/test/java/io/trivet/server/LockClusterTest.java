@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +125,7 @@ class LockClusterTest {
         cluster.stop(1);
         assertEquals(503, stopped.join().status());
         CompletableFuture<Answer> again = asking(2, body.formatted("early"));
-        Eventually.holds(() -> isWaiting(2, 2));
+        Poll.until(() -> isWaiting(2, 2));
         send(2, "PUT", "/v1/kv/after", "");
         unlock(0, first);
         JsonNode early = JSON.readTree(again.join().text());
@@ -149,7 +149,7 @@ class LockClusterTest {
 
     /** Blocks until somebody waits at a node, and the log knows of it. */
     private void awaitWaiting(int node) throws Exception {
-        Eventually.holds(() -> isWaiting(node, 1));
+        Poll.until(() -> isWaiting(node, 1));
         send(node, "PUT", "/v1/kv/after", "");
     }
 

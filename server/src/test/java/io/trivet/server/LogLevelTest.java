@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.http.HttpServer;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RecordedLog;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ class LogLevelTest {
         put("{'level':'OFF','logger':'HttpServer','ttl':'10m'}");
         assertEquals("OFF", level(HttpServer.class.getName()).path("level").textValue());
         put("{'level':'DEBUG','logger':'HttpServer','ttl':'1ms'}");
-        Eventually.holds(() -> level(HttpServer.class.getName()).isMissingNode());
+        Poll.until(() -> level(HttpServer.class.getName()).isMissingNode());
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.trivet.server;
 
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,7 +39,7 @@ class LogOutputTest {
         log.print("third\n");
         repaired.countDown();
 
-        Eventually.holds(() -> written.toString(StandardCharsets.UTF_8)
+        Poll.until(() -> written.toString(StandardCharsets.UTF_8)
                 .matches("first\nsecond\n\\S+ WARN  LogOutput - 2097158 bytes of this log were dropped, .*\\R"));
     }
 }

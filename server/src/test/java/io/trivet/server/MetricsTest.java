@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.tls.CertificateAuthority;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -56,7 +56,7 @@ class MetricsTest {
         node.awaitReady();
         // The log begins with an entry of Raft's own; the next ones, which tell who is a member and the cluster's
         // level, may be on their way.
-        Eventually.holds(() -> samples().get("trivet_raft_applied_index") >= 3);
+        Poll.until(() -> samples().get("trivet_raft_applied_index") >= 3);
     }
 
     @AfterAll
@@ -148,7 +148,7 @@ class MetricsTest {
     }
 
     private static void awaitOnce(String sample) throws Exception {
-        Eventually.holds(() -> samples().getOrDefault(sample, 0.0) == 1);
+        Poll.until(() -> samples().getOrDefault(sample, 0.0) == 1);
     }
 
     @Test
@@ -209,7 +209,7 @@ class MetricsTest {
     }
 
     private static void await(String name) throws Exception {
-        Eventually.holds(() -> scrape().contains("\n" + name));
+        Poll.until(() -> scrape().contains("\n" + name));
     }
 
     private static void assertCounted(int times, Map<String, Double> before, Map<String, Double> after, String sample) {

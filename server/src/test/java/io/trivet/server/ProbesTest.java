@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -38,9 +39,7 @@ class ProbesTest {
         try (TestCluster cluster = new TestCluster(folder)) {
             cluster.stop(1);
             cluster.stop(2);
-            while (cluster.ask(0, "GET", "/readyz", "").status() == 200) {
-                Thread.sleep(50);
-            }
+            Poll.until(() -> cluster.ask(0, "GET", "/readyz", "").status() != 200);
             for (String target : List.of(
                     "/health?serializable=true",
                     "/health?exclude=NOSPACE&serializable=true",

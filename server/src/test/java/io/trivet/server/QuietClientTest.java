@@ -3,7 +3,7 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
@@ -193,11 +193,11 @@ class QuietClientTest {
 
     private void awaitMetric(String line) throws Exception {
         String get = "GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
-        Eventually.holds(() -> RawHttp.exchange(node.port(), get).text().contains(line));
+        Poll.until(() -> RawHttp.exchange(node.port(), get).text().contains(line));
     }
 
     private void awaitStatus(int status, String path) throws Exception {
         String get = "GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
-        Eventually.holds(() -> RawHttp.status(node.port(), get) == status);
+        Poll.until(() -> RawHttp.status(node.port(), get) == status);
     }
 }

@@ -13,7 +13,7 @@ import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.StoreOptions;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -55,11 +55,11 @@ class RepairTest {
     }
 
     private void put(int node, String key, String value) throws Exception {
-        Eventually.holds(() -> cluster.ask(node, "PUT", "/v1/kv/" + key, value).status() / 100 == 2);
+        Poll.until(() -> cluster.ask(node, "PUT", "/v1/kv/" + key, value).status() / 100 == 2);
     }
 
     private void assertValue(int node, String key, String value) throws Exception {
-        Eventually.holds(() -> cluster.ask(node, "GET", "/v1/kv/" + key, "").status() != 503);
+        Poll.until(() -> cluster.ask(node, "GET", "/v1/kv/" + key, "").status() != 503);
         assertEquals(value, cluster.ask(node, "GET", "/v1/kv/" + key, "").text());
     }
 
@@ -72,13 +72,12 @@ class RepairTest {
     }
 
     private void beginCheck(int node) throws Exception {
-        Eventually.holds(
-                () -> cluster.ask(node, "POST", "/v1/cluster/check", "").status() == 202);
+        Poll.until(() -> cluster.ask(node, "POST", "/v1/cluster/check", "").status() == 202);
     }
 
     /** All have compared their replicas since their starts, and found them equal. */
     private void awaitEqual() throws Exception {
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             List<JsonNode> checks = status(0).path("members").findValues("check");
             return checks.size() == TestCluster.MEMBERS
                     && checks.stream().distinct().count() == 1
@@ -126,7 +125,7 @@ class RepairTest {
     private void awaitCompactedLogs() throws Exception {
         for (int snapshot = 0; snapshot < 3; snapshot++) {
             List<Path> before = snapshots();
-            Eventually.holds(() -> {
+            Poll.until(() -> {
                 put(0, "filler", "");
                 return snapshots().stream().noneMatch(before::contains);
             });
@@ -157,7 +156,7 @@ class RepairTest {
     }
 
     private void awaitReadiness(int node, String text) throws Exception {
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             try {
                 return cluster.ask(node, "GET", "/readyz", "").text().contains(text);
             } catch (IOException e) {
@@ -202,7 +201,7 @@ class RepairTest {
         for (int i = 0; i < 9; i++) {
             put(0, "large", "f".repeat(1 << 20));
         }
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             put(0, "filler", "");
             return Stream.of(0, 1, 2)
                     .allMatch(node -> Files.notExists(cluster.data(node).resolve("raft/log/0000000001.segment")));
@@ -255,14 +254,14 @@ class RepairTest {
         editValue(1);
         cluster.start(1);
         cluster.start(2);
-        Eventually.holds(() -> status(1).path("alerts").findValuesAsText("name").contains("TrivetReplicasDiffer"));
+        Poll.until(() -> status(1).path("alerts").findValuesAsText("name").contains("TrivetReplicasDiffer"));
         assertNotEquals(hash(1), hash(2));
         assertTrue(cluster.ask(1, "POST", "/v3/maintenance/alarm", "{}").text().contains("CORRUPT"));
-        Eventually.holds(() ->
+        Poll.until(() ->
                 cluster.ask(1, "POST", "/v1/cluster/leader", "{\"to\":\"n1\"}").status() == 200);
         for (int snapshot = 0; snapshot < 3; snapshot++) {
             Path before = snapshots().get(1);
-            Eventually.holds(() -> {
+            Poll.until(() -> {
                 put(1, "filler", "");
                 return !snapshots().get(1).equals(before);
             });
@@ -271,9 +270,9 @@ class RepairTest {
         cluster.restart(0, List.of());
 
         assertValue(0, "edited", "2");
-        Eventually.holds(() -> member(0, 0).at("/check/verdict").asText().equals("equal"));
+        Poll.until(() -> member(0, 0).at("/check/verdict").asText().equals("equal"));
         long index = member(0, 0).at("/check/index").asLong();
-        Eventually.holds(() -> member(2, 2).at("/check/index").asLong() >= index
+        Poll.until(() -> member(2, 2).at("/check/index").asLong() >= index
                 && !member(2, 2).at("/check/running").asBoolean());
         assertEquals("different", member(2, 2).at("/check/verdict").asText());
         assertValue(2, "edited", "1");
@@ -433,7 +432,7 @@ class RepairTest {
                 bytes, new String(bytes, StandardCharsets.ISO_8859_1).indexOf("the last value"), bytes.length, (byte)
                         0);
         Files.write(log, bytes);
-        Eventually.holds(() -> Files.exists(cluster.data(1).resolve("raft/damaged")));
+        Poll.until(() -> Files.exists(cluster.data(1).resolve("raft/damaged")));
         cluster.stop(1);
         Files.delete(cluster.data(1).resolve("raft/meta/applied")); // it is not synced
 
@@ -456,7 +455,7 @@ class RepairTest {
             flipInLog(node, LONG);
         }
         beginCheck(1);
-        Eventually.holds(() -> status(1).findValues("damaged").size() == 2);
+        Poll.until(() -> status(1).findValues("damaged").size() == 2);
         put(1, "later", "3"); // the quorum needs both
         assertEquals(Map.of(), cluster.exits());
 

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RecordedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class RequestLoadTest {
     private static String line(String about, Client client) throws Exception {
         AtomicReference<String> line = new AtomicReference<>();
         try (RecordedLog log = new RecordedLog(LOGGER)) {
-            Eventually.holds(() -> {
+            Poll.until(() -> {
                 client.ask();
                 log.events().stream()
                         .map(ILoggingEvent::getFormattedMessage)
@@ -177,7 +177,7 @@ class RequestLoadTest {
                 refused +=
                         limited.send("GET", "/v1/kv/a?consistency=stale", null).statusCode() == 429 ? 1 : 0;
             }
-            Eventually.holds(() -> limited.send("GET", "/v1/load", null)
+            Poll.until(() -> limited.send("GET", "/v1/load", null)
                     .body()
                     .contains("\"refused_clients\":[{\"address\":\"127.0.0.1\""));
         }
@@ -191,8 +191,7 @@ class RequestLoadTest {
             for (int stopped : List.of(1, 2)) {
                 cluster.stop(stopped);
             }
-            Eventually.holds(
-                    () -> cluster.ask(0, "GET", "/v1/cluster", "").text().contains("\"leader\":null"));
+            Poll.until(() -> cluster.ask(0, "GET", "/v1/cluster", "").text().contains("\"leader\":null"));
             String line = line(
                     "alone",
                     () -> assertEquals(

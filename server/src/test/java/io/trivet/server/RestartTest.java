@@ -12,7 +12,7 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -115,7 +115,7 @@ class RestartTest {
             for (int i = 0; i < 500; i++) {
                 put(node, "k", "value " + i);
             }
-            Eventually.holds(() -> get(node, "/v1/kv/k?revision=10").text().contains("\"code\":\"compacted\""));
+            Poll.until(() -> get(node, "/v1/kv/k?revision=10").text().contains("\"code\":\"compacted\""));
             assertEquals("value 448", get(node, "/v1/kv/k?revision=450").text());
             assertEquals("value 499", get(node, "/v1/kv/k").text());
         }
@@ -141,7 +141,7 @@ class RestartTest {
     /** Blocks until there are so many, with the question. */
     private static void awaitInFlight(RawHttp asking, int requests) throws Exception {
         String awaited = "\ntrivet_http_requests_in_flight " + requests + ".0\n";
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             asking.send("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n");
             return asking.read().text().contains(awaited);
         });
@@ -304,7 +304,7 @@ class RestartTest {
     }
 
     private static void awaitSnapshot(Path folder) throws Exception {
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             try (Stream<Path> files = Files.list(folder)) {
                 return files.anyMatch(file -> file.getFileName().toString().startsWith("snapshot_"));
             }

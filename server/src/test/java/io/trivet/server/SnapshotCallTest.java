@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.statemachine.checkpoint.BackupFile;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +75,7 @@ class SnapshotCallTest {
             assertEquals(
                     "attachment; filename=\"test-4.trivet\"",
                     answer.headers().firstValue("Content-Disposition").orElseThrow());
-            await("the checkpoint is deleted", () -> !Files.exists(backup));
+            Poll.until(() -> !Files.exists(backup));
         }
     }
 
@@ -109,7 +108,7 @@ class SnapshotCallTest {
                 assertEquals(200, client.status());
                 assertTrue(Files.exists(backup));
             }
-            await("the checkpoint is deleted", () -> !Files.exists(backup));
+            Poll.until(() -> !Files.exists(backup));
             awaitBackup(node);
         }
     }
@@ -133,7 +132,7 @@ class SnapshotCallTest {
                 assertEquals(204, node.send("DELETE", path, null, asRoot).statusCode());
                 assertThrows(IOException.class, () -> client.skipFully(LARGE_VALUES * 1_048_576L));
             }
-            await("the checkpoint is deleted", () -> !Files.exists(backup));
+            Poll.until(() -> !Files.exists(backup));
         }
     }
 
@@ -148,11 +147,11 @@ class SnapshotCallTest {
                 client.send(GET);
                 assertEquals(200, client.status());
             }
-            Eventually.holds(() -> !Files.exists(backup));
+            Poll.until(() -> !Files.exists(backup));
             assertEquals(0, metric(node, "trivet_backup_last_timestamp_seconds"), "the client went away");
             assertEquals(0, metric(node, "trivet_backup_last_duration_seconds"));
             awaitBackup(node);
-            Eventually.holds(() -> !Files.exists(backup));
+            Poll.until(() -> !Files.exists(backup));
             BackupFile taken = BackupFile.inspect(folder.resolve("next"));
             assertEquals(
                     taken.manifest().created().toEpochMilli() / 1e3,
@@ -180,7 +179,7 @@ class SnapshotCallTest {
             try (Socket client = new Socket("127.0.0.1", node.port())) {
                 client.getOutputStream().write(GET.getBytes(StandardCharsets.ISO_8859_1));
                 client.getInputStream().read(); // the backup has begun
-                await("the backup ends", () -> !Files.exists(backup));
+                Poll.until(() -> !Files.exists(backup));
                 long received = 0;
                 try (InputStream in = client.getInputStream()) {
                     received = in.transferTo(OutputStream.nullOutputStream());
@@ -277,30 +276,20 @@ class SnapshotCallTest {
         HttpRequest request = HttpRequest.newBuilder(node.uri("/v1/snapshot"))
                 .version(HttpClient.Version.HTTP_1_1)
                 .build();
-        await(
-                "another backup is taken",
-                () -> HttpClient.newHttpClient()
-                                .send(request, BodyHandlers.ofFile(file))
-                                .statusCode()
-                        == 200);
+        Poll.until(() -> HttpClient.newHttpClient()
+                        .send(request, BodyHandlers.ofFile(file))
+                        .statusCode()
+                == 200);
         BackupFile.verify(file, bytes -> {});
     }
 
     /** Of a node that cuts clients off so soon that a busy machine may be too slow for a whole one. */
     private static void awaitBeginOfBackup(TestNode node) throws Exception {
-        await("another backup begins", () -> {
+        Poll.until(() -> {
             try (RawHttp client = new RawHttp(node.port())) {
                 client.send(GET);
                 return client.status() == 200;
             }
         });
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + 30_000_000_000L;
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < end, what + ": not within 30 s");
-            Thread.sleep(5);
-        }
     }
 }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Level;
+import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,9 +43,10 @@ class SpaceTest {
                 assertEquals(200, node.send("GET", "/v1/kv/large/0", null).statusCode());
                 assertEquals(
                         204, node.send("DELETE", "/v1/kv?prefix=large/", null).statusCode());
-                for (long end = System.nanoTime() + PATIENCE; put(node, 0).statusCode() != 201; Thread.sleep(100)) {
-                    assertTrue(System.nanoTime() < end, "writes do not come back");
-                }
+                Poll.until(
+                        "writes come back",
+                        Duration.ofNanos(PATIENCE),
+                        () -> put(node, 0).statusCode() == 201);
                 assertEquals(204, node.send("DELETE", "/v1/kv/large/0", null).statusCode());
             }
         }

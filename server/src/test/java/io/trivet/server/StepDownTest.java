@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ class StepDownTest {
     private void change(TestCluster cluster, String method, String path, String body) throws Exception {
         answered.drainPermits();
         assertTrue(answered.tryAcquire(WRITERS, 1, TimeUnit.MINUTES), "writes are answered");
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             Answer answer = cluster.ask(0, method, path, body);
             assertNotEquals(500, answer.status(), answer::text);
             return answer.status() == 200;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class TestCluster implements AutoCloseable {
                             .formatted(i, folder.resolve("data" + i), auth, members));
         }
         startAll();
-        Eventually.holds(() -> ask(0, "GET", "/v1/cluster", "", "Authorization", "Bearer " + rootToken)
+        Poll.until(() -> ask(0, "GET", "/v1/cluster", "", "Authorization", "Bearer " + rootToken)
                 .text()
                 .contains("\"level\":" + Level.NEWEST + ",\"members\""));
     }
@@ -77,7 +77,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     void awaitReady(int node) throws Exception {
-        Eventually.holds(() -> ask(node, "GET", "/readyz", "").status() == 200);
+        Poll.until(() -> ask(node, "GET", "/readyz", "").status() == 200);
     }
 
     private Node started(int node, List<String> more) {
@@ -126,7 +126,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits until a node would have ended its process, stops it, and returns why. */
     String awaitExit(int node) throws Exception {
-        Eventually.holds(() -> exits.containsKey(node));
+        Poll.until(() -> exits.containsKey(node));
         stop(node);
         return exits.remove(node);
     }

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,7 +173,7 @@ class TokenTest {
     }
 
     private static void awaitMetric(TestNode node, String line) throws Exception {
-        Eventually.holds(() -> send(node, ROOT, "GET", "/metrics", "").body().contains(line));
+        Poll.until(() -> send(node, ROOT, "GET", "/metrics", "").body().contains(line));
     }
 
     @Test
@@ -181,9 +181,9 @@ class TokenTest {
         try (TestNode node = start("auth.root_token=" + ROOT)) {
             JsonNode lasting = created(node, "{'allow':[{'access':'admin'}],'ttl':'1h'}");
             JsonNode ending = created(node, "{'allow':[{'access':'admin'}],'ttl':'1ms'}");
-            Eventually.holds(() -> status(node, ending) == 401);
+            Poll.until(() -> status(node, ending) == 401);
             assertEquals(404, status(node, lasting));
-            Eventually.holds(() -> !send(node, ROOT, "GET", TOKENS, "")
+            Poll.until(() -> !send(node, ROOT, "GET", TOKENS, "")
                     .body()
                     .contains(ending.get("id").textValue()));
         }
@@ -209,7 +209,7 @@ class TokenTest {
                     404,
                     send(node, "first-token-of-the-file", "GET", "/v1/kv/a", "").statusCode());
             Files.writeString(file, "second-token-of-the-file\n");
-            Eventually.holds(() -> send(node, "second-token-of-the-file", "GET", "/v1/kv/a", "")
+            Poll.until(() -> send(node, "second-token-of-the-file", "GET", "/v1/kv/a", "")
                             .statusCode()
                     == 404);
             assertEquals(

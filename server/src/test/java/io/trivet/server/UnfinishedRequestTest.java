@@ -2,7 +2,7 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -62,7 +62,7 @@ class UnfinishedRequestTest {
     }
 
     private static void await(TestNode node, String line) throws Exception {
-        Eventually.holds(() -> RawHttp.exchange(node.port(), "GET /metrics HTTP/1.0\r\n\r\n")
+        Poll.until(() -> RawHttp.exchange(node.port(), "GET /metrics HTTP/1.0\r\n\r\n")
                 .text()
                 .contains("\n" + line + "\n"));
     }

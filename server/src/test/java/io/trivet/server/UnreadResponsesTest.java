@@ -3,7 +3,7 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -64,7 +64,7 @@ class UnreadResponsesTest {
         try (WatchClient reading = new WatchClient(node.port(), "key=large&from=oldest")) {
             assertTrue(reading.nextData().data().length() > MIB);
         }
-        Eventually.holds(this::hasReset);
+        Poll.until(this::hasReset);
     }
 
     /** Each takes buffers, however short it is. */
@@ -78,7 +78,7 @@ class UnreadResponsesTest {
                 assertEquals(200, node.send("GET", "/v1/kv/tiny", null).statusCode());
             }
         }
-        Eventually.holds(() -> node.send("GET", "/v1/kv/large", null).statusCode() == 200 && hasReset());
+        Poll.until(() -> node.send("GET", "/v1/kv/large", null).statusCode() == 200 && hasReset());
     }
 
     /** Asks for twice as much as there is memory for. Returns once each response has begun. */

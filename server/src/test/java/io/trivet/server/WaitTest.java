@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -240,6 +240,6 @@ class WaitTest {
 
     private static void await(TestNode asked, String metric) throws Exception {
         String get = "GET /metrics" + END + "Connection: close\r\n\r\n";
-        Eventually.holds(() -> RawHttp.exchange(asked.port(), get).text().contains("\n" + metric + "\n"));
+        Poll.until(() -> RawHttp.exchange(asked.port(), get).text().contains("\n" + metric + "\n"));
     }
 }

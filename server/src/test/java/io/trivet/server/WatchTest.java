@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.WatchClient.Event;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -482,6 +482,6 @@ class WatchTest {
     }
 
     private static void await(TestNode asked, String metric) throws Exception {
-        Eventually.holds(() -> ask(asked, "GET", "/metrics", "").text().contains("\n" + metric + "\n"));
+        Poll.until(() -> ask(asked, "GET", "/metrics", "").text().contains("\n" + metric + "\n"));
     }
 }

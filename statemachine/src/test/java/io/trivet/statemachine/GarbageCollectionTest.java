@@ -19,7 +19,7 @@ import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -227,7 +227,7 @@ class GarbageCollectionTest {
 
     /** RocksDB may still be deleting files when a compaction has returned. */
     private Set<Path> blobFiles() throws Exception {
-        Eventually.holds(() -> store.figures().tableBytes()
+        Poll.until(() -> store.figures().tableBytes()
                 == Disk.list(folder.resolve("store")).stream()
                         .filter(ImmutableFiles::isOne)
                         .mapToLong(file -> file.toFile().length())

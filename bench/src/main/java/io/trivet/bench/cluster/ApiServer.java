@@ -1,7 +1,7 @@
 package io.trivet.bench.cluster;
 
 import io.trivet.testing.FreePorts;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.net.URI;

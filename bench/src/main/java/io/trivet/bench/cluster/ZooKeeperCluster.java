@@ -1,9 +1,9 @@
 package io.trivet.bench.cluster;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.JavaProgram;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeAddress;
-import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;

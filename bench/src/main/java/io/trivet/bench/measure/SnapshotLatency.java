@@ -1,10 +1,10 @@
 package io.trivet.bench.measure;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.workload.DataSet;
 import java.nio.file.Path;
 import java.time.Duration;

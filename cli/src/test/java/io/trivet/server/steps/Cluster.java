@@ -12,7 +12,7 @@ import io.trivet.server.cli.Main;
 import io.trivet.server.client.CheckedMember;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.disk.Disk;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -141,7 +141,7 @@ final class Cluster {
         }
     }
 
-    void await(String what, Eventually.Check check) throws Exception {
+    void await(String what, Poll.Check<Exception> check) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         String last = "";
         for (int pause = 20; ; pause = Math.min(pause + 10, 200)) {

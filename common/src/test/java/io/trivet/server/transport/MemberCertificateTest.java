@@ -9,8 +9,8 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.CertificateAuthority.Credential;
 import io.trivet.server.tls.TestCertificates;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import io.trivet.testing.RecordedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class MemberCertificateTest {
             try (listener) {
                 PeerConnection connection = connections.to("127.0.0.1", port, () -> {});
                 String[] result = {""};
-                Eventually.holds(() -> {
+                Poll.until(() -> {
                     result[0] = ask(connection);
                     return result[0].equals(ANSWERED) || result[0].contains("certificate");
                 });
@@ -104,7 +104,7 @@ class MemberCertificateTest {
             assertTrue(result.contains("it does not accept the certificate of this node"), result);
             assertEquals(0, requests.get());
             String line = "refused a connection of 127.0.0.1: its certificate for 'CN=" + name + "' " + reason;
-            Eventually.holds(() -> log.events().stream()
+            Poll.until(() -> log.events().stream()
                     .anyMatch(event -> event.getFormattedMessage().startsWith(line)));
         }
     }

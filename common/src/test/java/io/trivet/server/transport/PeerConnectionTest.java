@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.OpenFiles;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -103,7 +103,7 @@ class PeerConnectionTest {
 
     /** Sends a message until it is answered: a busy machine may not connect in time, and then nothing is sent. */
     final void connect() throws Exception {
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             try {
                 return ask(new Message(1, new byte[1]), LONG).get().body().length == 1;
             } catch (ExecutionException e) {

@@ -1,12 +1,12 @@
 package io.trivet.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.workload.RecordingClient;

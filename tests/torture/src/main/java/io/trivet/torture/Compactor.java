@@ -1,9 +1,9 @@
 package io.trivet.torture;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.Operator;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.watch.Watcher;
 import java.time.Duration;

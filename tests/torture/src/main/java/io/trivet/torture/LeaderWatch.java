@@ -1,9 +1,9 @@
 package io.trivet.torture;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.trivet.torture;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.RecordCalls;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.Lifetime;
 import io.trivet.torture.fault.FaultRunner;

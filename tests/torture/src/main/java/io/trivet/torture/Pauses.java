@@ -1,11 +1,11 @@
 package io.trivet.torture;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.fault.Clients;
 import io.trivet.torture.fault.FaultRunner;

@@ -2,10 +2,10 @@ package io.trivet.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.trivet.torture;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.workload.RecordingClient;
 import java.time.Duration;
 import java.util.HashMap;

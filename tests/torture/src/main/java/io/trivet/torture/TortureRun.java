@@ -1,12 +1,12 @@
 package io.trivet.torture;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.LeaderWatch.LeaderSpan;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.ExpiryCheck;
 import io.trivet.torture.fault.Alarms;
@@ -97,8 +97,7 @@ final class TortureRun {
         FaultChoice named = FaultChoice.named(options.faults);
         FaultChoice faults = options.holdLevel ? named.atAHeldLevel() : named;
         faults.notRun().forEach((kind, why) -> out.println("  not run: " + kind + ", " + why));
-        FaultPlan plan =
-                FaultPlan.of(options.seed, faults.possible(), options.length, options.nodes, options.atOnce);
+        FaultPlan plan = FaultPlan.of(options.seed, faults.possible(), options.length, options.nodes, options.atOnce);
         out.println(plan);
         TortureResult result;
         try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {

@@ -3,9 +3,9 @@ package io.trivet.bench.load.failover;
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.CpuShare;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -25,7 +25,11 @@ import picocli.CommandLine.Option;
  * {@code bin/bench failover}. Each failure strikes the leader of each system in turn; or each system's members get a part of a core, in
  * turn.
  */
-@Command(name = "failover", description = "Measures how long writes are unavailable when the leader is killed, stopped, frozen or partitioned;" + " partitions need root.")
+@Command(
+        name = "failover",
+        description =
+                "Measures how long writes are unavailable when the leader is killed, stopped, frozen or partitioned;"
+                        + " partitions need root.")
 public final class FailoverCommand extends Measurement {
 
     /** Clients write for so long before a failure. */
@@ -40,18 +44,28 @@ public final class FailoverCommand extends Measurement {
     @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
     private @Nullable String peer;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system serves before the first failure")
+    @Option(
+            names = "--settle",
+            paramLabel = "0..3600",
+            description = "how many seconds each system serves before the first failure")
     private Duration settle = Duration.ofSeconds(20);
 
-    @Option(names = "--rounds", paramLabel = "1..1000", description = "how often each failure strikes each system, in turn")
+    @Option(
+            names = "--rounds",
+            paramLabel = "1..1000",
+            description = "how often each failure strikes each system, in turn")
     private int rounds = 7;
 
-    @Option(names = "--share", paramLabel = "1..1000", description = "injects no failure: throttles each member to this percentage of a CPU while clients write and" + " hold sessions, and counts what they notice; needs root; off by default")
+    @Option(
+            names = "--share",
+            paramLabel = "1..1000",
+            description =
+                    "injects no failure: throttles each member to this percentage of a CPU while clients write and"
+                            + " hold sessions, and counts what they notice; needs root; off by default")
     int share;
 
     @Option(names = "--seconds", paramLabel = "1..3600", description = "how long, in each round")
     Duration time = Duration.ofSeconds(60);
-
 
     public FailoverCommand() {
         super("failover");
@@ -96,11 +110,7 @@ public final class FailoverCommand extends Measurement {
         out.printf(Locale.ROOT, LINE + "%s%n", "", ShareRun.Result.HEADER);
         for (int round = 1; round <= rounds; round++) {
             for (FailingCluster system : systems) {
-                out.printf(
-                        Locale.ROOT,
-                        LINE + "%s%n",
-                        system.name(),
-                        ShareRun.of(system, share, time));
+                out.printf(Locale.ROOT, LINE + "%s%n", system.name(), ShareRun.of(system, share, time));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.trivet.bench.load.failover;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.CpuShare;
-import io.trivet.torture.cluster.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

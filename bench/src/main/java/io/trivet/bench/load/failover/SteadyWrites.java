@@ -13,7 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

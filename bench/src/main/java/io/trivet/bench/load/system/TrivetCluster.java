@@ -1,11 +1,11 @@
 package io.trivet.bench.load.system;
 
 import io.trivet.bench.load.generator.Connector;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.testing.Eventually;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,7 +39,7 @@ class ProcessCheckTest {
             closing.setDaemon(true);
             closing.start();
             Address member = new Address("127.0.0.1", proxy.getLocalPort());
-            Eventually.holds(() -> ProcessCheck.hasEnded(member)); // a busy machine may close a connection too late
+            Poll.until(() -> ProcessCheck.hasEnded(member)); // a busy machine may close a connection too late
         }
     }
 

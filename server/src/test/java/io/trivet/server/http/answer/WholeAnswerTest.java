@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.http.connection.TransferMemory;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import io.undertow.Undertow;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
@@ -82,7 +82,7 @@ class WholeAnswerTest {
     @Test
     void when_aResponseIsSent_then_itsOpenConnectionDoesNotKeepIt() throws Exception {
         client.getInputStream().skipNBytes(BYTES);
-        Eventually.holds(() -> {
+        Poll.until(() -> {
             System.gc();
             return body.get() == null;
         });

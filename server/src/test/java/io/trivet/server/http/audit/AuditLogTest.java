@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,11 +53,7 @@ class AuditLogTest {
             CompletableFuture<Void> early = log.append(lines("early\n"));
             assertThrows(ExecutionException.class, () -> early.get(30, TimeUnit.SECONDS));
             makeFolder();
-            long end = System.nanoTime() + 30_000_000_000L;
-            while (log.isRefusing()) {
-                assertTrue(System.nanoTime() < end);
-                Thread.sleep(10);
-            }
+            Poll.until(() -> !log.isRefusing());
             log.append(lines("recorded\n")).get(30, TimeUnit.SECONDS);
             assertEquals(List.of("early", "recorded"), Files.readAllLines(path()));
         }
@@ -97,7 +93,7 @@ class AuditLogTest {
 
     /** Blocks until the log has found its folder: when it is closed, it has two seconds for the rest. */
     private void awaitFile() throws Exception {
-        Eventually.holds(() -> metrics.scrape().contains("trivet_audit_failing 0.0"));
+        Poll.until(() -> metrics.scrape().contains("trivet_audit_failing 0.0"));
     }
 
     private AuditLog start(boolean required) {

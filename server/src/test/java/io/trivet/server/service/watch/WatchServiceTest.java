@@ -34,7 +34,7 @@ import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreOptions;
-import io.trivet.testing.Eventually;
+import io.trivet.testing.Poll;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -256,7 +256,7 @@ class WatchServiceTest {
                     store.replaceWith(folder.resolve("snapshot"));
                 }
 
-                Eventually.holds(watch::hasFailed);
+                Poll.until(watch::hasFailed);
                 FailureException end = assertThrows(FailureException.class, () -> watch.poll(() -> {}));
                 assertEquals(
                         9,

@@ -1,6 +1,6 @@
 package io.trivet.bench.etcd;
 
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

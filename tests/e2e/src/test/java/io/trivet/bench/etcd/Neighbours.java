@@ -15,7 +15,7 @@ import io.trivet.etcd.LockResponse;
 import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.trivet.etcd.LeaseGrantResponse;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.StatusResponse;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.trivet.torture.etcd;
 
 import io.trivet.testing.FreePorts;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;

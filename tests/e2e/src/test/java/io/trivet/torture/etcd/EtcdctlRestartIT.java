@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;

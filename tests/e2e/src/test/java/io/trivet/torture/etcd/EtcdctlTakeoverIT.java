@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import io.trivet.torture.takeover.Sites;
@@ -90,7 +90,7 @@ class EtcdctlTakeoverIT {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Poll.until(what, Clusters.PATIENCE, condition);
+        Poll.until(what, Clusters.PATIENCE, condition::getAsBoolean);
     }
 
     private Etcdctl start(String endpoints, String... command) throws IOException {

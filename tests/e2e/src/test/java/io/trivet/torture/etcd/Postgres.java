@@ -2,7 +2,7 @@ package io.trivet.torture.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;

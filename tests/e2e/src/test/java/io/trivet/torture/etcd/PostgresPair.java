@@ -1,7 +1,7 @@
 package io.trivet.torture.etcd;
 
 import io.trivet.testing.FreePorts;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class PostgresPair implements AutoCloseable {
     void await(String what, BooleanSupplier condition) {
         long start = System.nanoTime();
         try {
-            Poll.until(what, Clusters.PATIENCE, condition);
+            Poll.until(what, Clusters.PATIENCE, condition::getAsBoolean);
         } catch (IllegalStateException e) {
             throw new IllegalStateException(e.getMessage() + "\n" + logs(), e);
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.client.WriteResult;
@@ -14,7 +15,6 @@ import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.FaultEvent;
 import io.trivet.torture.fault.FaultPlan;

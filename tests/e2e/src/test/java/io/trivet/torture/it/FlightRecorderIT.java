@@ -3,9 +3,9 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;

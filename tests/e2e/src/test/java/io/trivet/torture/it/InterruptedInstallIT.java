@@ -1,10 +1,10 @@
 package io.trivet.torture.it;
 
+import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.workload.DataSet;
 import io.trivet.torture.workload.Seed;

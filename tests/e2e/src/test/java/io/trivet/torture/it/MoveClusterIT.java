@@ -3,12 +3,12 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

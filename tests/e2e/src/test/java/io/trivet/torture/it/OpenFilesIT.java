@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.ProjectRoot;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -11,13 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.disk.DataFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -13,7 +14,6 @@ import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.workload.DataSet;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.trivet.torture.it;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

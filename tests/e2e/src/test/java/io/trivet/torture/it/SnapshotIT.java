@@ -2,11 +2,11 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.RevisionCount;
 import io.trivet.torture.workload.PastReads;

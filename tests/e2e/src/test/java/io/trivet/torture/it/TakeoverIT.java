@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -12,7 +13,6 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.takeover.Sites;
@@ -50,7 +50,8 @@ class TakeoverIT {
         long seed = Seed.announce("TakeoverIT").value();
         try (Sites sites =
                 Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes).withTokens())) {
-            TakeoverRun run = new TakeoverRun(sites, Duration.ofSeconds(1), seed, 0, Clusters.PATIENCE, PARENT.resolve(name));
+            TakeoverRun run =
+                    new TakeoverRun(sites, Duration.ofSeconds(1), seed, 0, Clusters.PATIENCE, PARENT.resolve(name));
             run.loseAndTakeOver(node -> disaster.run(
                     0,
                     Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString(), TOKEN, tokenFile(node)),

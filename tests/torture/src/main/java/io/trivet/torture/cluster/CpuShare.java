@@ -1,5 +1,6 @@
 package io.trivet.torture.cluster;
 
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

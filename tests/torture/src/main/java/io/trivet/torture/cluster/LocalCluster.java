@@ -1,5 +1,6 @@
 package io.trivet.torture.cluster;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;

@@ -1,6 +1,7 @@
 package io.trivet.torture.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.trivet.torture.lock;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.lock.Holding.Guarded;
 import io.trivet.torture.multikey.Call.Put;
 import io.trivet.torture.multikey.Session;

@@ -1,8 +1,8 @@
 package io.trivet.torture.multikey;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ReadOptions;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.multikey.Call.Append;
 import io.trivet.torture.multikey.Call.Delete;

@@ -1,8 +1,8 @@
 package io.trivet.torture.multikey;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.multikey.Call.Action;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.trivet.torture.prelude;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.ProjectRoot;
 import java.util.ArrayList;
 import java.util.List;

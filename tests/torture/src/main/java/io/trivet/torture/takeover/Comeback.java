@@ -1,10 +1,10 @@
 package io.trivet.torture.takeover;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.trivet.torture.takeover;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

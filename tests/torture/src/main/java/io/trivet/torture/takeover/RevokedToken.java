@@ -1,10 +1,10 @@
 package io.trivet.torture.takeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.trivet.torture.takeover;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.Alarms;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.HistoryFile;

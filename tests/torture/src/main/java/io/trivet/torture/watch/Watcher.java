@@ -2,7 +2,7 @@ package io.trivet.torture.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.torture.cluster.Poll;
+import io.trivet.testing.Poll;
 import io.trivet.torture.history.History;
 import io.trivet.torture.watch.EventStream.Message;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.trivet.torture.workload;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.trivet.torture.workload;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.history.History;
 import java.time.Duration;
 import java.util.ArrayList;

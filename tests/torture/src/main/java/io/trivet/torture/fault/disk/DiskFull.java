@@ -1,11 +1,11 @@
 package io.trivet.torture.fault.disk;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;

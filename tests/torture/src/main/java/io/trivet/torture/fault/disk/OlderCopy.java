@@ -1,11 +1,11 @@
 package io.trivet.torture.fault.disk;
 
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;

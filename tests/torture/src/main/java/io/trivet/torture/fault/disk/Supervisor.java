@@ -1,8 +1,8 @@
 package io.trivet.torture.fault.disk;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.cluster.SoundnessProbe;
 import io.trivet.torture.fault.Injection;
 import java.time.Duration;

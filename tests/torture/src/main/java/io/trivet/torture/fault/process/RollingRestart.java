@@ -1,7 +1,7 @@
 package io.trivet.torture.fault.process;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Poll;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
