@@ -79,7 +79,7 @@ class QuietClientTest {
             int stream = 2 * waiting - 1;
             client.post(stream, "/v1/locks/held");
             client.send(RawHttp2.DATA, RawHttp2.END_STREAM, stream, "{\"ttl\":\"60s\",\"wait\":\"60s\"}");
-            awaitMetric("trivet_locks_waiting " + waiting + ".0");
+            node.awaitMetric("trivet_locks_waiting " + waiting + ".0");
         }
     }
 
@@ -91,7 +91,7 @@ class QuietClientTest {
         client.send("\0\0\5\0\0\0\0\0\3");
         client.await(RawHttp2.RST_STREAM, 3);
         client.send("hello");
-        awaitMetric("trivet_http_requests_in_flight 2.0"); // the one that waits, and this
+        node.awaitMetric("trivet_http_requests_in_flight 2.0"); // the one that waits, and this
     }
 
     @Test
@@ -102,7 +102,7 @@ class QuietClientTest {
         for (int stream = 1; stream < 64; stream += 2) {
             client.get(stream, "/v1/kv/large");
         }
-        awaitMetric("trivet_http_requests_in_flight 33.0"); // twice as many as there is memory for, and this
+        node.awaitMetric("trivet_http_requests_in_flight 33.0"); // twice as many as there is memory for, and this
         awaitStatus(200, "/v1/kv/large");
     }
 
@@ -115,7 +115,7 @@ class QuietClientTest {
         for (int i = 0; i < watches; i++) {
             client.get(2 * i + 1, "/v1/watch?key=large");
         }
-        awaitMetric("trivet_watches " + watches + ".0");
+        node.awaitMetric("trivet_watches " + watches + ".0");
         assertEquals(201, put("large", "x".repeat(MIB)));
         try (WatchClient reading = new WatchClient(node.port(), "key=large&from=oldest")) {
             assertEquals(200, reading.status());
@@ -189,11 +189,6 @@ class QuietClientTest {
                 node.port(),
                 "PUT /v1/kv/" + key + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: " + value.length()
                         + "\r\n\r\n" + value);
-    }
-
-    private void awaitMetric(String line) throws Exception {
-        String get = "GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
-        Poll.until(() -> RawHttp.exchange(node.port(), get).text().contains(line));
     }
 
     private void awaitStatus(int status, String path) throws Exception {

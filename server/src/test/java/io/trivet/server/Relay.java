@@ -20,7 +20,7 @@ final class Relay implements AutoCloseable {
     Relay(List<Integer> nodes) throws IOException {
         this.nodes = nodes;
         this.server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
-        start(this::accept);
+        OwnThread.run(this::accept);
     }
 
     int port() {
@@ -40,20 +40,14 @@ final class Relay implements AutoCloseable {
         isFrozen = true;
     }
 
-    private static void start(Runnable work) {
-        Thread thread = new Thread(work, "relay");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     private void accept() {
         try {
             while (true) {
                 Socket client = server.accept();
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), nodes.get(next++ % nodes.size()));
                 sockets.addAll(List.of(client, node));
-                start(() -> pump(client, node));
-                start(() -> pump(node, client));
+                OwnThread.run(() -> pump(client, node));
+                OwnThread.run(() -> pump(node, client));
             }
         } catch (IOException e) {
             return; // closed

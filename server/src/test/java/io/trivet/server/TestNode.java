@@ -211,6 +211,11 @@ final class TestNode implements AutoCloseable {
         await("/v1/cluster", answer -> answer.text().contains("\"level\":" + level + ",\"members\""));
     }
 
+    /** Blocks until the metrics have this line. The request for them counts as one in flight. */
+    void awaitMetric(String line) throws Exception {
+        await("/metrics", answer -> answer.text().contains("\n" + line + "\n"));
+    }
+
     private void await(String path, Predicate<Answer> expected) throws Exception {
         long end = System.nanoTime() + 30_000_000_000L;
         Answer answer = get(path);

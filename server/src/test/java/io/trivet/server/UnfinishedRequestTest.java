@@ -2,7 +2,6 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,7 @@ class UnfinishedRequestTest {
                 client.http2.post(5, "/v1/kv/half/");
                 int cancelled = 7;
                 client.http2.post(cancelled, "/v3/kv/put");
-                await(node, "trivet_http_requests_in_flight 5.0"); // these, and the scrape
+                node.awaitMetric("trivet_http_requests_in_flight 5.0"); // these, and the scrape
                 client.http2.reset(cancelled);
                 awaitCounted(node, "POST", "/v3/kv/put", 499);
             }
@@ -35,7 +34,7 @@ class UnfinishedRequestTest {
 
             try (RawHttp client = new RawHttp(node.port())) {
                 client.send("PUT /v1/kv/half HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nhello");
-                await(node, "trivet_http_requests_in_flight 2.0");
+                node.awaitMetric("trivet_http_requests_in_flight 2.0");
             }
             awaitCounted(node, "PUT", SET, 499);
         }
@@ -55,15 +54,7 @@ class UnfinishedRequestTest {
     }
 
     private static void awaitCounted(TestNode node, String method, String route, int status) throws Exception {
-        await(
-                node,
-                "trivet_http_request_seconds_count{method=\"%s\",route=\"%s\",status=\"%d\"} 1"
-                        .formatted(method, route, status));
-    }
-
-    private static void await(TestNode node, String line) throws Exception {
-        Poll.until(() -> RawHttp.exchange(node.port(), "GET /metrics HTTP/1.0\r\n\r\n")
-                .text()
-                .contains("\n" + line + "\n"));
+        node.awaitMetric("trivet_http_request_seconds_count{method=\"%s\",route=\"%s\",status=\"%d\"} 1"
+                .formatted(method, route, status));
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -162,13 +161,13 @@ class WaitTest {
         awaitWaits(1);
         left.close();
         awaitWaits(0);
-        await(node, "trivet_http_requests_in_flight 1.0"); // which is this question
+        node.awaitMetric("trivet_http_requests_in_flight 1.0"); // which is this question
         try (RawHttp2 waiting = new RawHttp2(TestTls.connect(node.port()))) {
             waiting.get(path + "?wait=60s");
             awaitWaits(1);
             waiting.reset();
             awaitWaits(0);
-            await(node, "trivet_http_requests_in_flight 1.0");
+            node.awaitMetric("trivet_http_requests_in_flight 1.0");
         }
         try (RawHttp2 waiting = new RawHttp2(TestTls.connect(node.port()))) {
             waiting.get(path + "?wait=60s");
@@ -204,7 +203,7 @@ class WaitTest {
         stopped.awaitReady();
         try (RawHttp waiting = new RawHttp(stopped.port())) {
             waiting.send("GET " + path + "?wait=60s" + END + "\r\n");
-            await(stopped, "trivet_reads_waiting 1.0");
+            stopped.awaitMetric("trivet_reads_waiting 1.0");
             stopped.close();
             Answer answer = waiting.read();
             assertEquals(503, answer.status());
@@ -235,11 +234,6 @@ class WaitTest {
     }
 
     private static void awaitWaits(int waits) throws Exception {
-        await(node, "trivet_reads_waiting " + waits + ".0");
-    }
-
-    private static void await(TestNode asked, String metric) throws Exception {
-        String get = "GET /metrics" + END + "Connection: close\r\n\r\n";
-        Poll.until(() -> RawHttp.exchange(asked.port(), get).text().contains("\n" + metric + "\n"));
+        node.awaitMetric("trivet_reads_waiting " + waits + ".0");
     }
 }

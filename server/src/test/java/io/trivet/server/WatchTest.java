@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.WatchClient.Event;
 import io.trivet.statemachine.command.Level;
-import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -388,7 +387,7 @@ class WatchTest {
             ask(small, "DELETE", "/v1/kv/k", "");
             put(small, "k", "4");
             put(small, "l", "5");
-            WatchTest.await(small, "trivet_store_compacted_revision 3.0");
+            small.awaitMetric("trivet_store_compacted_revision 3.0");
             assertEquals(410, status(small, "from=2", ""));
             assertEquals(410, status(small, "from=3", ""));
             List<String> expected = List.of("put k=3", "delete k", "put k=4");
@@ -478,10 +477,6 @@ class WatchTest {
     }
 
     private static void awaitWatches(int count) throws Exception {
-        await(node, "trivet_watches " + count + ".0");
-    }
-
-    private static void await(TestNode asked, String metric) throws Exception {
-        Poll.until(() -> ask(asked, "GET", "/metrics", "").text().contains("\n" + metric + "\n"));
+        node.awaitMetric("trivet_watches " + count + ".0");
     }
 }

@@ -11,9 +11,21 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code bin/bench}. */
-@Command(name = "bin/bench", synopsisSubcommandLabel = "COMMAND",
- subcommands = {RunCommand.class, CompareCommand.class, LargeCommand.class, WatchCommand.class, FailoverCommand.class, MicroCommand.class},
- footer = {"TRIVET_JAVA_OPTS goes to the nodes. Everything that is read is checked.", "Exit code: 0 measured, 1 a response was wrong, 2 it could not run."})
+@Command(
+        name = "bin/bench",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            RunCommand.class,
+            CompareCommand.class,
+            LargeCommand.class,
+            WatchCommand.class,
+            FailoverCommand.class,
+            MicroCommand.class
+        },
+        footer = {
+            "TRIVET_JAVA_OPTS goes to the nodes. Everything that is read is checked.",
+            "Exit code: 0 measured, 1 a response was wrong, 2 it could not run."
+        })
 public final class Bench implements ToolCommand {
 
     Bench() {}

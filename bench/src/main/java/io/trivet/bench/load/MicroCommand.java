@@ -17,10 +17,14 @@ import picocli.CommandLine.Unmatched;
  * {@code bin/bench micro}: runs the JMH benchmarks in the server's test tree. They run in their own JVMs, with the
  * options of a node, and keep their stores on the project's disk.
  */
-@Command(name = "micro", customSynopsis = "bin/bench micro [PATTERN...] [OPTION...]", description = {
- "Runs JMH microbenchmarks: applying, reading, encoding.",
- "PATTERN is a regular expression for benchmark names; all benchmarks by default.",
- "OPTION is one of JMH: -l lists the benchmarks, -prof gc measures allocation, -f 5 forks five JVMs."})
+@Command(
+        name = "micro",
+        customSynopsis = "bin/bench micro [PATTERN...] [OPTION...]",
+        description = {
+            "Runs JMH microbenchmarks: applying, reading, encoding.",
+            "PATTERN is a regular expression for benchmark names; all benchmarks by default.",
+            "OPTION is one of JMH: -l lists the benchmarks, -prof gc measures allocation, -f 5 forks five JVMs."
+        })
 final class MicroCommand implements ToolCommand {
 
     private static final List<String> NODE = List.of(

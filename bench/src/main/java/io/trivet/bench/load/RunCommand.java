@@ -28,16 +28,29 @@ import picocli.CommandLine.Option;
 @Command(name = "run", description = "Generates load; starts its own cluster by default.")
 final class RunCommand extends Measurement {
 
-    @Option(names = "--workload", paramLabel = "W", description = "set, get, mixed (nine gets for each set), cas (conditional sets), list (pages of 100) or txn" + " (a compare and two puts)")
+    @Option(
+            names = "--workload",
+            paramLabel = "W",
+            description = "set, get, mixed (nine gets for each set), cas (conditional sets), list (pages of 100) or txn"
+                    + " (a compare and two puts)")
     private Mix mix = Mix.MIXED;
 
-    @Option(names = "--clients", paramLabel = "1..10000", description = "how many clients, each with a connection and one request at a time")
+    @Option(
+            names = "--clients",
+            paramLabel = "1..10000",
+            description = "how many clients, each with a connection and one request at a time")
     private int clients = 64;
 
-    @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..1048576", description = "bytes of a value")
+    @Option(
+            names = "--value-size",
+            paramLabel = Keyspace.SHORTEST_VALUE + "..1048576",
+            description = "bytes of a value")
     private int valueBytes = 256;
 
-    @Option(names = "--keys", paramLabel = "2..100000000", description = "how many keys of 16 bytes, preloaded and chosen uniformly")
+    @Option(
+            names = "--keys",
+            paramLabel = "2..100000000",
+            description = "how many keys of 16 bytes, preloaded and chosen uniformly")
     private int keys = 100_000;
 
     @Option(names = "--seconds", paramLabel = "1..86400", description = "how long to measure")
@@ -46,18 +59,28 @@ final class RunCommand extends Measurement {
     @Option(names = "--warm-up", paramLabel = "0..86400", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(10);
 
-    @Option(names = "--rate", paramLabel = "1..1000000", description = "requests per second (open loop), each timed from when it was due; by default each client" + " sends its next request after the response (closed loop)")
+    @Option(
+            names = "--rate",
+            paramLabel = "1..1000000",
+            description = "requests per second (open loop), each timed from when it was due; by default each client"
+                    + " sends its next request after the response (closed loop)")
     private int rate;
 
     @Option(names = "--consistency", paramLabel = "linearizable|stale", description = "of gets")
     private String consistency = "linearizable";
 
-    @Option(names = "--endpoints", paramLabel = "URL", split = ",", converter = TrivetEndpoints.Address.class, description = "addresses such as http://127.0.0.1:8001; three nodes of its own by default. The keys" + " bench-0000000000 and so on are overwritten. For https:// the generator's JVM has to trust the CA:" + " TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE")
+    @Option(
+            names = "--endpoints",
+            paramLabel = "URL",
+            split = ",",
+            converter = TrivetEndpoints.Address.class,
+            description = "addresses such as http://127.0.0.1:8001; three nodes of its own by default. The keys"
+                    + " bench-0000000000 and so on are overwritten. For https:// the generator's JVM has to trust the CA:"
+                    + " TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE")
     List<URI> endpoints = List.of();
 
     @Option(names = "--tls", description = "its own nodes use TLS, for peers and clients")
     private boolean tls;
-
 
     RunCommand() {
         super("bench");
@@ -82,13 +105,7 @@ final class RunCommand extends Measurement {
             LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
             out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
             measured = Measured.of(
-                    target,
-                    generator,
-                    seed -> Work.random(mix, keys, seed),
-                    schedule(),
-                    warmUp,
-                    length,
-                    this::show);
+                    target, generator, seed -> Work.random(mix, keys, seed), schedule(), warmUp, length, this::show);
         }
         out.print(Summary.of(measured));
         List<String> violations = ledger.violations();
@@ -100,9 +117,7 @@ final class RunCommand extends Measurement {
     }
 
     private Target target() {
-        return endpoints.isEmpty()
-                ? TrivetCluster.start(report(), tls)
-                : new TrivetEndpoints(endpoints);
+        return endpoints.isEmpty() ? TrivetCluster.start(report(), tls) : new TrivetEndpoints(endpoints);
     }
 
     private Generator generator(Target target, Ledger ledger) {

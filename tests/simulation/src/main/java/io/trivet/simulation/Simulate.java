@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/simulate}. */
-@Command(name = "bin/simulate", description = "Runs clusters in simulated time, one for each seed, until a check fails.", footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
+@Command(
+        name = "bin/simulate",
+        description = "Runs clusters in simulated time, one for each seed, until a check fails.",
+        footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
 public final class Simulate implements ToolCommand {
     private static final int DEFAULT_RUNS = 1_000;
     private static final int MOST_SEEDS = 1_000_000_000;
@@ -29,13 +32,22 @@ public final class Simulate implements ToolCommand {
     @Option(names = "--seed", paramLabel = "0..", description = "replays the run with this seed")
     private @Nullable Long seed;
 
-    @Option(names = "--from", paramLabel = "0.." + (Long.MAX_VALUE - MOST_SEEDS), description = "the seed of the first of many runs; random and printed by default")
+    @Option(
+            names = "--from",
+            paramLabel = "0.." + (Long.MAX_VALUE - MOST_SEEDS),
+            description = "the seed of the first of many runs; random and printed by default")
     private @Nullable Long from;
 
-    @Option(names = "--runs", paramLabel = "1.." + MOST_SEEDS, description = "how many runs; " + DEFAULT_RUNS + " by default")
+    @Option(
+            names = "--runs",
+            paramLabel = "1.." + MOST_SEEDS,
+            description = "how many runs; " + DEFAULT_RUNS + " by default")
     private @Nullable Integer runs;
 
-    @Option(names = "--trace", paramLabel = "FILE", description = "with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail")
+    @Option(
+            names = "--trace",
+            paramLabel = "FILE",
+            description = "with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail")
     private @Nullable Path trace;
 
     Simulate() {}
@@ -61,7 +73,8 @@ public final class Simulate implements ToolCommand {
         try (Simulation simulation = new Simulation(Scenarios.ALL)) {
             return seed != null
                     ? again(out, simulation, seed, trace)
-                    : many(out, 
+                    : many(
+                            out,
                             simulation,
                             from == null ? ThreadLocalRandom.current().nextInt(MOST_SEEDS) : from,
                             runs == null ? DEFAULT_RUNS : runs);
@@ -97,7 +110,8 @@ public final class Simulate implements ToolCommand {
         return CORRECT;
     }
 
-    private static int again(PrintStream out, Simulation simulation, long seed, @Nullable Path trace) throws IOException {
+    private static int again(PrintStream out, Simulation simulation, long seed, @Nullable Path trace)
+            throws IOException {
         List<Step> steps = simulation.steps(seed);
         List<String> violations = simulation.run(seed, steps, Trace.NONE);
         if (!violations.isEmpty()) {

@@ -68,7 +68,8 @@ public final class FreePorts {
 
     private static int firstEphemeral() {
         try {
-            String range = Files.readAllLines(Path.of("/proc/sys/net/ipv4/ip_local_port_range")).get(0);
+            String range = Files.readAllLines(Path.of("/proc/sys/net/ipv4/ip_local_port_range"))
+                    .get(0);
             int first = Integer.parseInt(range.split("\\s+", -1)[0]);
             return first > FIRST + 1_000 ? first : USUAL_END;
         } catch (IOException e) {

@@ -173,7 +173,11 @@ public final class RawHttp2 implements AutoCloseable {
     public int request(String method, String path, long bodyBytes) throws IOException {
         String length = bodyBytes > 0 ? header("content-length", Long.toString(bodyBytes)) : "";
         lastStream += 2;
-        send(HEADERS, bodyBytes > 0 ? END_HEADERS : END_HEADERS | END_STREAM, lastStream, header(":method", method) + head(path) + length);
+        send(
+                HEADERS,
+                bodyBytes > 0 ? END_HEADERS : END_HEADERS | END_STREAM,
+                lastStream,
+                header(":method", method) + head(path) + length);
         return lastStream;
     }
 

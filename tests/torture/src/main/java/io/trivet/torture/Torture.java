@@ -26,8 +26,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/torture}: its options, which a {@link TortureRun} reads. */
-@Command(name = "bin/torture", description = "Injects faults into its own cluster under load and checks every response.",
- subcommands = {CheckCommand.class, TakeoverCommand.class}, footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
+@Command(
+        name = "bin/torture",
+        description = "Injects faults into its own cluster under load and checks every response.",
+        subcommands = {CheckCommand.class, TakeoverCommand.class},
+        footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
 public final class Torture implements ToolCommand {
 
     private static final String RESTORE = "restore";
@@ -44,13 +47,24 @@ public final class Torture implements ToolCommand {
     @Option(names = "--nodes", paramLabel = "1..9", description = "how many nodes; 3 by default")
     int nodes;
 
-    @Option(names = "--observers", paramLabel = "0..8", description = "how many of them never vote; 0 by default. The first of these loses a tenth of its packets")
+    @Option(
+            names = "--observers",
+            paramLabel = "0..8",
+            description = "how many of them never vote; 0 by default. The first of these loses a tenth of its packets")
     int observers = -1;
 
-    @Option(names = "--clients", paramLabel = "1..1000", description = "how many clients, each with one request at a time")
+    @Option(
+            names = "--clients",
+            paramLabel = "1..1000",
+            description = "how many clients, each with one request at a time")
     int clients = 8;
 
-    @Option(names = "--faults", paramLabel = "KIND", split = ",", completionCandidates = Kinds.class, description = "${COMPLETION-CANDIDATES}; all by default")
+    @Option(
+            names = "--faults",
+            paramLabel = "KIND",
+            split = ",",
+            completionCandidates = Kinds.class,
+            description = "${COMPLETION-CANDIDATES}; all by default")
     List<String> faults = FaultChoice.names();
 
     @Option(names = "--at-once", paramLabel = "1.." + FaultPlan.LANES, description = "how many faults may overlap")
@@ -65,26 +79,38 @@ public final class Torture implements ToolCommand {
     @Option(names = "--etcd", description = "half of the clients use etcd's API, on the same keys")
     boolean etcd;
 
-    @Option(names = "--everything", description = "all of these three, one observer more, etcd's compaction, member changes and restarts in a" + " quiet moment. The run fails unless it has used each")
+    @Option(
+            names = "--everything",
+            description = "all of these three, one observer more, etcd's compaction, member changes and restarts in a"
+                    + " quiet moment. The run fails unless it has used each")
     boolean everything;
 
     @Option(names = "--after", paramLabel = RESTORE + "|" + TAKEOVER, description = "the same after one of these")
     private String after = "";
 
-    @Option(names = "--upgrade-from", paramLabel = "DIR", description = "the same after a rolling upgrade under load; DIR is a built checkout of an earlier release")
+    @Option(
+            names = "--upgrade-from",
+            paramLabel = "DIR",
+            description = "the same after a rolling upgrade under load; DIR is a built checkout of an earlier release")
     private @Nullable Path upgradeFrom;
 
-    @Option(names = "--hold-level", description = "with --upgrade-from: the cluster keeps that release's level until the faults are over")
+    @Option(
+            names = "--hold-level",
+            description = "with --upgrade-from: the cluster keeps that release's level until the faults are over")
     boolean holdLevel;
 
-    @Option(names = "--report", paramLabel = "DIR", description = "for the history, report.html and the nodes' directories; data/torture/seed-N by default")
+    @Option(
+            names = "--report",
+            paramLabel = "DIR",
+            description = "for the history, report.html and the nodes' directories; data/torture/seed-N by default")
     private @Nullable Path report;
 
     /** The values of {@code --faults}. */
     static final class Kinds implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Stream.concat(Stream.of(NO_FAULTS), FaultChoice.names().stream()).iterator();
+            return Stream.concat(Stream.of(NO_FAULTS), FaultChoice.names().stream())
+                    .iterator();
         }
     }
 

@@ -78,7 +78,8 @@ class CheckCommandTest {
 
     private int run(String... args) {
         return CommandLines.run(
- new Torture(), Stream.concat(Stream.of("check"), Stream.of(args)).toList(),
+                new Torture(),
+                Stream.concat(Stream.of("check"), Stream.of(args)).toList(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
     }

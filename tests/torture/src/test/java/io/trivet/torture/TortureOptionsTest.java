@@ -43,7 +43,12 @@ class TortureOptionsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"--everything", "--everything --after restore", "--everything --after takeover", "--everything --upgrade-from /old --hold-level"})
+            strings = {
+                "--everything",
+                "--everything --after restore",
+                "--everything --after takeover",
+                "--everything --upgrade-from /old --hold-level"
+            })
     void when_everythingIsOn_then_thereIsAnObserverBesideThreeVoters(String line) throws Exception {
         Torture options = parse(line + " --seed 1 --faults kill,pause --report /r");
         assertEquals(List.of(true, true, true), List.of(options.tls, options.tokens, options.etcd));
@@ -58,7 +63,8 @@ class TortureOptionsTest {
     void when_thereIsNoSuchFault_then_allAreNamed(String faults, String wrong) {
         assertEquals(
                 "--faults takes none, " + String.join(", ", KINDS) + ", not " + wrong,
-                assertThrows(UsageException.class, () -> parse("--faults " + faults)).getMessage());
+                assertThrows(UsageException.class, () -> parse("--faults " + faults))
+                        .getMessage());
     }
 
     @ParameterizedTest

@@ -29,32 +29,51 @@ import picocli.CommandLine.Option;
  * have their turn one after the other, while the others are frozen. A first round is not counted, so that the systems
  * can warm up.
  */
-@Command(name = "compare", description = {"Runs the same load on three nodes of Trivet and of each peer, and gets on a server with a constant response.",
- "ZooKeeper takes no part in list and txn; stale is stale gets.",
- "These workloads act as the API server of Kubernetes, over gRPC, with keys and sizes of their own:",
- "  k8s-list        reads 10,000 objects of 4 KiB in one response; 3 clients at most",
- "  k8s-page        reads them in pages of 500; 3 clients at most",
- "  k8s-update      updates them; an update ends when 5 watchers have its event too",
- "  k8s-heartbeat   updates the leases of 5,000 nodes",
- "  k8s-event       creates events that expire"})
+@Command(
+        name = "compare",
+        description = {
+            "Runs the same load on three nodes of Trivet and of each peer, and gets on a server with a constant response.",
+            "ZooKeeper takes no part in list and txn; stale is stale gets.",
+            "These workloads act as the API server of Kubernetes, over gRPC, with keys and sizes of their own:",
+            "  k8s-list        reads 10,000 objects of 4 KiB in one response; 3 clients at most",
+            "  k8s-page        reads them in pages of 500; 3 clients at most",
+            "  k8s-update      updates them; an update ends when 5 watchers have its event too",
+            "  k8s-heartbeat   updates the leases of 5,000 nodes",
+            "  k8s-event       creates events that expire"
+        })
 public final class CompareCommand extends Measurement {
 
     @Option(names = "--with", paramLabel = "PEER", description = "etcd or zookeeper; may be given twice, and left out")
     private Set<Peer> peers = new LinkedHashSet<>();
 
-    @Option(names = "--workloads", paramLabel = "W", split = ",", completionCandidates = Contest.Workloads.class, description = "${COMPLETION-CANDIDATES}")
+    @Option(
+            names = "--workloads",
+            paramLabel = "W",
+            split = ",",
+            completionCandidates = Contest.Workloads.class,
+            description = "${COMPLETION-CANDIDATES}")
     private List<String> workloads = List.of("set", "get", "mixed");
 
     @Option(names = "--clients", paramLabel = "1..10000", split = ",", description = "how many clients")
     private List<Integer> clients = List.of(64);
 
-    @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..1048576", description = "bytes of a value")
+    @Option(
+            names = "--value-size",
+            paramLabel = Keyspace.SHORTEST_VALUE + "..1048576",
+            description = "bytes of a value")
     private int valueBytes = 256;
 
-    @Option(names = "--keys", paramLabel = "2..10000000", description = "how many keys of 16 bytes, preloaded and chosen uniformly")
+    @Option(
+            names = "--keys",
+            paramLabel = "2..10000000",
+            description = "how many keys of 16 bytes, preloaded and chosen uniformly")
     private int keys = 100_000;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system serves before the first round, all workloads together: a JVM" + " keeps warming up for minutes")
+    @Option(
+            names = "--settle",
+            paramLabel = "0..3600",
+            description = "how many seconds each system serves before the first round, all workloads together: a JVM"
+                    + " keeps warming up for minutes")
     private Duration settle = Duration.ofSeconds(60);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
@@ -105,8 +124,7 @@ public final class CompareCommand extends Measurement {
     private void start() {
         Keyspace keyspace = new Keyspace(keys, valueBytes);
         TrivetCluster ours = TrivetCluster.start(report(), false);
-        boolean byGrpc =
-                peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
+        boolean byGrpc = peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
         enter(byGrpc ? new TrivetByGrpc(ours) : ours, keyspace);
         for (Peer peer : peers) {
             enter(peer.start(report()), keyspace);
@@ -128,10 +146,7 @@ public final class CompareCommand extends Measurement {
         if (settle.isZero()) {
             return;
         }
-        out.printf(
-                Locale.ROOT,
-                "each system serves for %d s, which do not count%n",
-                settle.toSeconds());
+        out.printf(Locale.ROOT, "each system serves for %d s, which do not count%n", settle.toSeconds());
         Duration each = settle.dividedBy(results.size());
         results.keySet().forEach(contest -> measure(contest, Duration.ZERO, each));
     }
@@ -139,8 +154,7 @@ public final class CompareCommand extends Measurement {
     private void round() throws IOException {
         results.forEach((contest, comparison) -> {
             Map<String, Figures> figures = new TreeMap<>();
-            measure(contest, warmUp, length)
-                    .forEach((name, measured) -> figures.put(name, Figures.of(measured)));
+            measure(contest, warmUp, length).forEach((name, measured) -> figures.put(name, Figures.of(measured)));
             comparison.add(figures);
             figures.forEach((name, one) ->
                     out.printf(Locale.ROOT, "  %-26s %-18s %,9.0f a second%n", contest, name, one.throughput()));

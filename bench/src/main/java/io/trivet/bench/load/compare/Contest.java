@@ -28,7 +28,10 @@ record Contest(String workload, int clients) {
     static final class Workloads implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Stream.concat(Stream.of("set", "get", "mixed", "cas", "list", "txn", STALE), KubernetesLoad.labels().stream()).iterator();
+            return Stream.concat(
+                            Stream.of("set", "get", "mixed", "cas", "list", "txn", STALE),
+                            KubernetesLoad.labels().stream())
+                    .iterator();
         }
     }
 

@@ -33,7 +33,10 @@ import picocli.CommandLine.Option;
  * {@code bin/bench large}: goes through the {@link Phase}s. In each, the systems take turns, and the processes of the others are frozen, as
  * in {@code bin/bench compare}. A phase is printed when it has ended.
  */
-@Command(name = "large", description = "Fills a store with large objects, then reads, lists, counts and updates them as Kubernetes does;" + " also reports write amplification.")
+@Command(
+        name = "large",
+        description = "Fills a store with large objects, then reads, lists, counts and updates them as Kubernetes does;"
+                + " also reports write amplification.")
 public final class LargeCommand extends Measurement {
     private static final int FEWEST_OBJECTS = 1_000;
     private static final int SETTLING_BYTES = 30 << 20;
@@ -41,16 +44,25 @@ public final class LargeCommand extends Measurement {
     @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
     private @Nullable String peer;
 
-    @Option(names = "--objects", paramLabel = FEWEST_OBJECTS + "..20000000", description = "how many; each node needs twice their size on disk")
+    @Option(
+            names = "--objects",
+            paramLabel = FEWEST_OBJECTS + "..20000000",
+            description = "how many; each node needs twice their size on disk")
     private int objects = 150_000;
 
     @Option(names = "--value-size", paramLabel = "8..262144", description = "bytes of an object")
     private int valueBytes = 6_000;
 
-    @Option(names = "--churn", paramLabel = "0..2147483647", description = "how many updates, with compactions between, end the run; as many as objects by default")
+    @Option(
+            names = "--churn",
+            paramLabel = "0..2147483647",
+            description = "how many updates, with compactions between, end the run; as many as objects by default")
     private int churn = -1;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system does all of that with a few objects first")
+    @Option(
+            names = "--settle",
+            paramLabel = "0..3600",
+            description = "how many seconds each system does all of that with a few objects first")
     private Duration settle = Duration.ofSeconds(60);
 
     @Option(names = "--rounds", paramLabel = "1..100", description = "in how many turns each system does each phase")
@@ -59,7 +71,12 @@ public final class LargeCommand extends Measurement {
     @Option(names = "--seconds", paramLabel = "1..3600", description = "how long a turn of reads lasts")
     private Duration length = Duration.ofSeconds(3);
 
-    @Option(names = "--endpoints", paramLabel = "URL", split = ",", converter = TrivetEndpoints.Address.class, description = "as for run, without TLS. It writes under /registry/pods/, which must be empty, and compacts")
+    @Option(
+            names = "--endpoints",
+            paramLabel = "URL",
+            split = ",",
+            converter = TrivetEndpoints.Address.class,
+            description = "as for run, without TLS. It writes under /registry/pods/, which must be empty, and compacts")
     private List<URI> endpoints = List.of();
 
     private final List<Target> targets = new ArrayList<>();
@@ -126,7 +143,8 @@ public final class LargeCommand extends Measurement {
                 few.clear();
             }
         }
-        stores.put(target, new LargeStore(target, channels, new Plan(objects, valueBytes, churn, rounds, length), loop));
+        stores.put(
+                target, new LargeStore(target, channels, new Plan(objects, valueBytes, churn, rounds, length), loop));
         send(Signal.STOP, target);
     }
 

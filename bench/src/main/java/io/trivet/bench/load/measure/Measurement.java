@@ -15,7 +15,10 @@ public abstract class Measurement implements ToolCommand {
     /** Where progress and results go. */
     protected PrintStream out = System.out;
 
-    @Option(names = "--report", paramLabel = "DIR", description = "for the results and the nodes' directories; data/COMMAND by default, data/bench for run")
+    @Option(
+            names = "--report",
+            paramLabel = "DIR",
+            description = "for the results and the nodes' directories; data/COMMAND by default, data/bench for run")
     private @Nullable Path report;
 
     /** Takes the name of its default directory below {@code data}. */

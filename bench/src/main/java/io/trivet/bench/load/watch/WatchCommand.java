@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/bench watch}. The systems take turns; one that has no turn is frozen, so that it costs nothing. */
-@Command(name = "watch", description = "Measures how many events per second watchers of all keys receive, and how soon after a set's response.")
+@Command(
+        name = "watch",
+        description =
+                "Measures how many events per second watchers of all keys receive, and how soon after a set's response.")
 public final class WatchCommand extends Measurement {
 
     private static final int KEYS = 10_000;
@@ -38,7 +41,10 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..65536", description = "bytes of a value")
     private int valueBytes = 256;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = "how many seconds each system serves before the first round")
+    @Option(
+            names = "--settle",
+            paramLabel = "0..3600",
+            description = "how many seconds each system serves before the first round")
     private Duration settle = Duration.ofSeconds(60);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
@@ -49,7 +55,6 @@ public final class WatchCommand extends Measurement {
 
     @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(3);
-
 
     public WatchCommand() {
         super("watch");

@@ -19,7 +19,8 @@ class CompareOptionsTest {
 
     @Test
     void when_optionsAreGiven_then_theyAreDescribed() {
-        CompareCommand options = CommandLines.parse(new CompareCommand(), 
+        CompareCommand options = CommandLines.parse(
+                new CompareCommand(),
                 "--with zookeeper --with etcd --workloads cas --clients 1,8 --settle 120 --rounds 2 --seconds 4 --warm-up 0"
                         .split(" "));
         assertEquals(

@@ -66,7 +66,8 @@ public final class CommandLines {
             parsed = commandLine(tool).parseArgs(arguments.toArray(String[]::new));
         } catch (UnmatchedArgumentException e) {
             boolean hasOptions = !e.getCommandLine().getCommandSpec().options().isEmpty();
-            throw new UsageException("there is no " + (hasOptions ? "option " : "command ") + e.getUnmatched().get(0));
+            throw new UsageException("there is no " + (hasOptions ? "option " : "command ")
+                    + e.getUnmatched().get(0));
         } catch (ParameterException e) {
             throw e.getCause() instanceof UsageException own ? own : new UsageException(String.valueOf(e.getMessage()));
         }

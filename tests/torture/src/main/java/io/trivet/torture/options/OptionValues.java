@@ -56,7 +56,8 @@ final class OptionValues {
             long least = Long.parseLong(range.group(1));
             long most = range.group(2).isEmpty() ? Long.MAX_VALUE : Long.parseLong(range.group(2));
             if (!isWithin(value, least, most)) {
-                throw new UsageException(option.longestName() + " takes a number from " + least + " to " + most + ", not " + value);
+                throw new UsageException(
+                        option.longestName() + " takes a number from " + least + " to " + most + ", not " + value);
             }
         } else if (!names.isEmpty() && !names.contains(value)) {
             throw new UsageException(option.longestName() + " takes " + String.join(", ", names) + ", not " + value);

@@ -15,8 +15,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/torture takeover}. */
-@Command(name = "takeover", description = {"Loses a site under load, lets the other take over, and checks what is lost.",
- "It runs with tokens. The surviving nodes join just before the loss, and the lost ones return one by one."})
+@Command(
+        name = "takeover",
+        description = {
+            "Loses a site under load, lets the other take over, and checks what is lost.",
+            "It runs with tokens. The surviving nodes join just before the loss, and the lost ones return one by one."
+        })
 public final class TakeoverCommand implements ToolCommand {
 
     @Option(names = "--seconds", paramLabel = "1..3600", description = "how long the load lasts before the loss")
@@ -25,16 +29,27 @@ public final class TakeoverCommand implements ToolCommand {
     @Option(names = "--seed", paramLabel = "0..", description = "of the operations and the kills; random by default")
     private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
-    @Option(names = "--one-site", description = "two of three voters are lost, instead of three voters with three observers 20 ms away")
+    @Option(
+            names = "--one-site",
+            description = "two of three voters are lost, instead of three voters with three observers 20 ms away")
     private boolean oneSite;
 
-    @Option(names = "--kills", paramLabel = "0..100", description = "how often the command and surviving nodes are killed during the takeover")
+    @Option(
+            names = "--kills",
+            paramLabel = "0..100",
+            description = "how often the command and surviving nodes are killed during the takeover")
     private int kills;
 
-    @Option(names = "--loss", paramLabel = "0..3600", description = "how many seconds of acknowledged writes may be lost")
+    @Option(
+            names = "--loss",
+            paramLabel = "0..3600",
+            description = "how many seconds of acknowledged writes may be lost")
     private Duration loss = Duration.ofSeconds(1);
 
-    @Option(names = "--report", paramLabel = "DIR", description = "for the histories and the nodes' directories; data/torture/takeover-N by default")
+    @Option(
+            names = "--report",
+            paramLabel = "DIR",
+            description = "for the histories and the nodes' directories; data/torture/takeover-N by default")
     private @Nullable Path report;
 
     @Override
@@ -45,7 +60,8 @@ public final class TakeoverCommand implements ToolCommand {
                 nodes -> ClusterSpec.asShipped("nodes", nodes).withTokens();
         try (Sites sites = oneSite ? Sites.one(directory, spec) : Sites.two(directory, spec)) {
             TakeoverRun run = new TakeoverRun(sites, length, seed, kills, loss, directory);
-            run.loseAndTakeOver(node -> out.print(sites.takeOver(node).checked().output().indent(4)));
+            run.loseAndTakeOver(
+                    node -> out.print(sites.takeOver(node).checked().output().indent(4)));
             List<String> violations = run.check();
             violations.forEach(out::println);
             out.println(violations.isEmpty() ? "every check holds" : "VIOLATION; repeat it with " + command());

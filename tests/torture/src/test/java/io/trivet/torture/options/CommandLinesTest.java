@@ -54,7 +54,8 @@ class CommandLinesTest {
                 "--workload|--workload needs a value"
             })
     void when_valuesAreWrong_then_oneSentenceSaysWhy(String line, String sentence) {
-        assertEquals(sentence, assertThrows(UsageException.class, () -> parse(line)).getMessage());
+        assertEquals(
+                sentence, assertThrows(UsageException.class, () -> parse(line)).getMessage());
     }
 
     @Test

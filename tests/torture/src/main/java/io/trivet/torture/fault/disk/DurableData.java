@@ -1,5 +1,6 @@
 package io.trivet.torture.fault.disk;
 
+import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NativeLibrary;
 import io.trivet.torture.cluster.Preload;
 import io.trivet.torture.cluster.Tool;
@@ -13,12 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Reduces the nodes' data folders to what a power loss would leave, based on what {@code powerloss.c} has recorded.
@@ -67,10 +66,10 @@ public final class DurableData implements Preload {
         try {
             if (Files.exists(data)) {
                 new Notes(notes(data)).restore(key(data), left);
-                deleteTree(data);
+                LocalCluster.deleteTree(data);
                 Files.move(left, data);
             }
-            deleteTree(notes(data));
+            LocalCluster.deleteTree(notes(data));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -78,7 +77,7 @@ public final class DurableData implements Preload {
 
     /** Has all that is in the data folder now count as durable, as after a power loss. */
     public static void keepAll(Path dataDir) throws IOException {
-        deleteTree(notes(dataDir.toAbsolutePath().normalize()));
+        LocalCluster.deleteTree(notes(dataDir.toAbsolutePath().normalize()));
     }
 
     private static Path notes(Path data) {
@@ -91,16 +90,6 @@ public final class DurableData implements Preload {
                 .checked()
                 .output()
                 .trim();
-    }
-
-    private static void deleteTree(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> tree = Files.walk(folder)) {
-                for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
     }
 
     private record Notes(Path folder) {
