@@ -82,10 +82,6 @@ final class RunCommand extends Measurement {
     @Option(names = "--tls", description = "its own nodes use TLS, for peers and clients")
     private boolean tls;
 
-    RunCommand() {
-        super("bench");
-    }
-
     @Override
     public void complete() {
         if (tls && !endpoints.isEmpty()) {

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /**
  * Measures how long sets take with and without snapshots. Two clusters with the same data run at the same time; only
@@ -24,6 +26,7 @@ final class SnapshotLatency {
     private static final DataSet DATA = new DataSet("data", 50_000, 1 << 10);
     private static final int IN_FLIGHT = 64;
     private static final int PHASES = Integer.getInteger("trivet.rounds", 6);
+    private static final int DIGITS = 3;
     private static final Duration PHASE = Duration.ofSeconds(20);
     private static final Duration LAST_CALL = Duration.ofSeconds(20);
     private static final int SETS_A_SECOND = 500;
@@ -46,8 +49,8 @@ final class SnapshotLatency {
                 LocalCluster without = LocalCluster.start(parent, never)) {
             prepare(with);
             prepare(without);
-            Latencies taken = new Latencies();
-            Latencies none = new Latencies();
+            Histogram taken = new ConcurrentHistogram(DIGITS);
+            Histogram none = new ConcurrentHistogram(DIGITS);
             long before = snapshots(with);
             for (int i = 0; i < PHASES; i++) {
                 none.add(phase(without, i));
@@ -66,8 +69,8 @@ final class SnapshotLatency {
         phase(cluster, -1);
     }
 
-    private static Latencies phase(LocalCluster cluster, int number) {
-        Latencies latencies = new Latencies();
+    private static Histogram phase(LocalCluster cluster, int number) {
+        Histogram latencies = new ConcurrentHistogram(DIGITS);
         Random random = new Random(number);
         AtomicInteger open = new AtomicInteger();
         long start = System.nanoTime();
@@ -86,7 +89,7 @@ final class SnapshotLatency {
                         if (!reply.ok()) {
                             throw new IllegalStateException("a set was answered " + reply);
                         }
-                        latencies.add(System.nanoTime() - due);
+                        latencies.recordValue(System.nanoTime() - due);
                         open.decrementAndGet();
                     });
         }
@@ -101,11 +104,16 @@ final class SnapshotLatency {
                 .count();
     }
 
-    private static void print(Latencies without, Latencies with) {
+    private static void print(Histogram without, Histogram with) {
         System.out.printf(Locale.ROOT, "%-8s %18s %18s %8s%n", "ms", "without snapshots", "with snapshots", "ratio");
-        COLUMNS.forEach((name, share) -> row(name, without.millis(share), with.millis(share)));
-        row("longest", without.millis(1), with.millis(1));
-        System.out.printf(Locale.ROOT, "%-8s %18d %18d%n", "sets", without.count(), with.count());
+        COLUMNS.forEach((name, share) -> row(name, millis(without, share), millis(with, share)));
+        row("longest", millis(without, 1), millis(with, 1));
+        System.out.printf(Locale.ROOT, "%-8s %18d %18d%n", "sets", without.getTotalCount(), with.getTotalCount());
+    }
+
+    /** The latency that this share of the sets did not exceed. */
+    private static double millis(Histogram nanos, double share) {
+        return nanos.getValueAtPercentile(100 * share) / 1e6;
     }
 
     private static void row(String name, double without, double with) {

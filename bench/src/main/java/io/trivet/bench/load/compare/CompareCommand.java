@@ -89,10 +89,6 @@ public final class CompareCommand extends Measurement {
     private final Map<Contest, Comparison> results = new LinkedHashMap<>();
     private final List<Double> syncRates = new ArrayList<>();
 
-    public CompareCommand() {
-        super("compare");
-    }
-
     @Override
     protected boolean measure() throws IOException {
         peers.forEach(Peer::requireInstalled);

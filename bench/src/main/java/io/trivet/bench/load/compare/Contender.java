@@ -65,7 +65,7 @@ final class Contender implements AutoCloseable {
                 .map(this::ledger)
                 .distinct()
                 .forEach(this::fill);
-        send(Signal.STOP);
+        target.send(Signal.STOP);
     }
 
     private void fill(Ledger ledger) {
@@ -79,7 +79,7 @@ final class Contender implements AutoCloseable {
     /** Measures each of its interfaces once; the result has their names. */
     Map<String, Measured> measure(Contest contest, Duration warmUp, Duration length) {
         Ledger ledger = ledger(contest);
-        send(Signal.CONT);
+        target.send(Signal.CONT);
         target.awaitReady();
         Map<String, Measured> measured = new TreeMap<>();
         contest.interfaces(target, ledger).forEach((name, connector) -> {
@@ -96,12 +96,8 @@ final class Contender implements AutoCloseable {
                                 second -> {}));
             }
         });
-        send(Signal.STOP);
+        target.send(Signal.STOP);
         return measured;
-    }
-
-    private void send(Signal signal) {
-        target.processes().values().forEach(signal::send);
     }
 
     @Override

@@ -67,10 +67,6 @@ public final class FailoverCommand extends Measurement {
     @Option(names = "--seconds", paramLabel = "1..3600", description = "how long, in each round")
     Duration time = Duration.ofSeconds(60);
 
-    public FailoverCommand() {
-        super("failover");
-    }
-
     @Override
     protected boolean measure() throws IOException {
         if (peer != null) {

@@ -82,10 +82,6 @@ public final class LargeCommand extends Measurement {
     private final List<Target> targets = new ArrayList<>();
     private final Map<Target, LargeStore> stores = new LinkedHashMap<>();
 
-    public LargeCommand() {
-        super("large");
-    }
-
     @Override
     public void complete() {
         churn = churn < 0 ? objects : churn;
@@ -166,7 +162,7 @@ public final class LargeCommand extends Measurement {
     /** A lone system is never frozen. */
     private void send(Signal signal, Target target) {
         if (peer != null) {
-            target.processes().values().forEach(signal::send);
+            target.send(signal);
         }
     }
 

@@ -6,12 +6,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** A command of {@code bin/bench} that measures, and has a directory for its output. */
 public abstract class Measurement implements ToolCommand {
-    private final String name;
-
     /** Where progress and results go. */
     protected PrintStream out = System.out;
 
@@ -20,11 +19,6 @@ public abstract class Measurement implements ToolCommand {
             paramLabel = "DIR",
             description = "for the results and the nodes' directories; data/COMMAND by default, data/bench for run")
     private @Nullable Path report;
-
-    /** Takes the name of its default directory below {@code data}. */
-    protected Measurement(String name) {
-        this.name = name;
-    }
 
     /**
      * Measures.
@@ -42,6 +36,7 @@ public abstract class Measurement implements ToolCommand {
 
     /** The directory for the results and the nodes' directories. */
     protected final Path report() {
-        return ProjectRoot.output(report, name);
+        String command = getClass().getAnnotation(Command.class).name();
+        return ProjectRoot.output(report, command.equals("run") ? "bench" : command);
     }
 }

@@ -2,6 +2,7 @@ package io.trivet.bench.load.system;
 
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Mix;
+import io.trivet.torture.cluster.Signal;
 import java.util.Map;
 
 /** A system to put load on. Closing it stops everything that was started for it. */
@@ -24,6 +25,11 @@ public interface Target extends AutoCloseable {
 
     /** The processes that were started for it on this machine, by name. */
     Map<String, Long> processes();
+
+    /** Sends a signal to each of these processes. */
+    default void send(Signal signal) {
+        processes().values().forEach(signal::send);
+    }
 
     /**
      * Waits until every member serves, for example after its processes were frozen.

@@ -56,10 +56,6 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(3);
 
-    public WatchCommand() {
-        super("watch");
-    }
-
     /** What was measured of a system with some watchers, one result a round. */
     private record Figures(List<Result> fullSpeed, List<Result> fixedRate) {
         Figures() {
@@ -95,7 +91,7 @@ public final class WatchCommand extends Measurement {
 
     private void settle(Watchable system) {
         warmUp(system, SETTLING_WATCHERS, settle);
-        send(system, Signal.STOP);
+        system.target().send(Signal.STOP);
     }
 
     private void warmUp(Watchable system, int watchers, Duration length) {
@@ -126,7 +122,7 @@ public final class WatchCommand extends Measurement {
     }
 
     private void measure(Watchable system, int watchers, Figures figures) {
-        send(system, Signal.CONT);
+        system.target().send(Signal.CONT);
         system.target().awaitReady();
         warmUp(system, watchers, warmUp);
         Result fullSpeed = measure(system, watchers, length, 0);
@@ -134,7 +130,7 @@ public final class WatchCommand extends Measurement {
         if (fullSpeed.eventsPerSecond() > (double) rate * watchers) {
             figures.fixedRate().add(measure(system, watchers, length, rate));
         }
-        send(system, Signal.STOP);
+        system.target().send(Signal.STOP);
     }
 
     private Result measure(Watchable system, int watchers, Duration length, int rate) {
@@ -160,10 +156,6 @@ public final class WatchCommand extends Measurement {
 
     private static String spread(String number, List<Result> results, ToDoubleFunction<Result> figure) {
         return Spread.of(results.stream().map(figure::applyAsDouble).toList()).toString(number);
-    }
-
-    private static void send(Watchable system, Signal signal) {
-        system.target().processes().values().forEach(signal::send);
     }
 
     /** Describes the measurement in one line. */
