@@ -25,7 +25,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/bench run}. */
-@Command(name = "run", description = "Generates load; starts its own cluster by default.")
+@Command(
+        name = "run",
+        description = {
+            "Generates load; starts its own cluster by default.",
+            "For https:// its JVM has to trust the CA: TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE"
+        })
 final class RunCommand extends Measurement {
 
     @Option(
@@ -75,8 +80,7 @@ final class RunCommand extends Measurement {
             split = ",",
             converter = TrivetEndpoints.Address.class,
             description = "addresses such as http://127.0.0.1:8001; three nodes of its own by default. The keys"
-                    + " bench-0000000000 and so on are overwritten. For https:// the generator's JVM has to trust the CA:"
-                    + " TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE")
+                    + " bench-0000000000 and so on are overwritten.")
     List<URI> endpoints = List.of();
 
     @Option(names = "--tls", description = "its own nodes use TLS, for peers and clients")
