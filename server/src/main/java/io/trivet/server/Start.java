@@ -146,9 +146,10 @@ final class Start {
         } else if (failure instanceof AccessDeniedException denied) {
             return Reason.UNUSABLE_DIRECTORY.because(
                     "permission denied for " + denied.getFile() + "; give it to the node's user", denied);
+        } else if (failure instanceof NewerFormatException) {
+            return Reason.OTHER_FORMAT.because(String.valueOf(failure.getMessage()), failure);
         }
-        Reason reason = failure instanceof NewerFormatException ? Reason.OTHER_FORMAT : Reason.STORAGE;
-        return reason.because(
+        return Reason.STORAGE.because(
                 "the node cannot start from "
                         + config.dataDir().toAbsolutePath().normalize() + ": "
                         + Threads.unwrap(failure).getMessage(),

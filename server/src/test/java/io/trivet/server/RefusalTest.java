@@ -278,11 +278,10 @@ class RefusalTest {
     }
 
     /** With a data directory that has one file. */
-    private NodeConfig having(String file, String content, String... settings) throws Exception {
+    private NodeConfig having(String file, String content) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data" + directories++));
         Files.writeString(data.resolve(file), content);
-        return config(Stream.concat(Stream.of("data_dir=" + data), Stream.of(settings))
-                .toArray(String[]::new));
+        return config("data_dir=" + data);
     }
 
     private void loseToken() throws Exception {
@@ -294,7 +293,9 @@ class RefusalTest {
 
     private void startAtTakenAddress() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Node.start(having("LOCK", "", "http.listen=127.0.0.1:" + taken.getLocalPort()), (message, cause) -> {})
+            List<String> settings =
+                    List.of("data_dir=" + directory.resolve("data"), "http.listen=127.0.0.1:" + taken.getLocalPort());
+            Node.start(ConfigLoader.load(null, settings), (message, cause) -> {})
                     .close();
         }
     }

@@ -177,7 +177,7 @@ class DataRemovalTest {
     private NodeIdentity makeNode() throws IOException {
         makeDirectories(DATA);
         NodeIdentity identity = identity(config.clusterId(), State.MEMBER);
-        IdentityFile.writeBoth(root.resolve("node.json"), identity);
+        IdentityFile.writeBoth(root, identity);
         return identity;
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.ConfigLoader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ class RepairFolderTest {
     void when_theNoteCannotBeReadForAnotherReason_then_thatProvesNoDamage() throws IOException {
         write("raft/damaged/a-directory", "");
 
-        assertThrows(UncheckedIOException.class, folder.damage()::read);
+        assertThrows(IOException.class, folder.damage()::read);
     }
 
     /** The first page of a process's memory gives EIO. */

@@ -8,7 +8,6 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.Arrays;
@@ -80,9 +79,8 @@ class ClusterProbeTest {
                 status(Role.FOLLOWER, 3, "a", 7, 7),
                 status(Role.FOLLOWER, 3, "a", 12, 12),
                 status(Role.LEARNER, 3, "a", 13, 13));
-        assertEquals(PeerIds.of(member("d").raft()), ClusterAdmin.successor(cluster));
-        assertEquals(
-                null, ClusterAdmin.successor(combine(status(Role.LEADER, 3, "a", 12, 12), MemberStatus.UNREACHABLE)));
+        assertEquals(member("d").raft(), ClusterAdmin.successor(cluster));
+        assertNull(ClusterAdmin.successor(combine(status(Role.LEADER, 3, "a", 12, 12), MemberStatus.UNREACHABLE)));
     }
 
     @Test

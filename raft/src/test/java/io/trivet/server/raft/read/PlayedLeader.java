@@ -27,7 +27,17 @@ final class PlayedLeader implements MemberSource {
     Membership members = members("a", "b", "c");
     final PlayedLog log = new PlayedLog();
 
-    final PlayedNode node = new PlayedNode(peers(1).get(0));
+    final PlayedNode node = new PlayedNode(peers(1).get(0)) {
+        @Override
+        public CompletableFuture<Void> addVoter(Address member, int margin) {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public CompletableFuture<Void> removeVoter(Address member) {
+            return new CompletableFuture<>();
+        }
+    };
 
     final VoterReconciler reconciler = new VoterReconciler(
             SystemScheduler.INSTANCE,

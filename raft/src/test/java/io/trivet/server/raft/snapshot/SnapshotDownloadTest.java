@@ -199,6 +199,7 @@ class SnapshotDownloadTest {
         try (Leader leader = new Leader("n1")) {
             leader.write(1);
             SnapshotReader snapshot = leader.save();
+            Files.createDirectories(Disk.parent(received()));
             Files.createFile(received());
             freeBytes = 0;
             assertEquals(RaftError.EBUSY, copy(snapshot).getRaftError());
@@ -420,7 +421,7 @@ class SnapshotDownloadTest {
     }
 
     private Path received() {
-        return folder.resolve("received");
+        return DataFiles.download(folder.resolve("follower"));
     }
 
     private SnapshotFolders folders(String name, PartialSnapshot received, Snapshots owner) {
