@@ -33,6 +33,8 @@ public record RaftFiles(
 
     /** What can happen to the files of a member that does not run. */
     public enum Fault {
+        /** The whole {@code raft} directory. */
+        LOST_ALL,
         LOST_LOG,
         /** A record in the middle: the end can still be read. */
         CORRUPT_LOG,
@@ -50,6 +52,7 @@ public record RaftFiles(
             return this;
         }
         return switch (fault) {
+            case LOST_ALL -> new RaftFiles(null, EntryId.NONE, null, null, EntryId.NONE, Kind.LOG);
             case LOST_LOG -> new RaftFiles(snapshot, base, null, vote, applied, Kind.LOG);
             case CORRUPT_LOG -> new RaftFiles(snapshot, base, entries, vote, applied, Kind.LOG);
             case TRUNCATED_LOG -> applied.index() <= base.index() ? this : upTo(applied.index() - 1, vote, applied);

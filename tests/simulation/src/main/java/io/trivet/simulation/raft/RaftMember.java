@@ -9,7 +9,9 @@ import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.engine.SimulatedThread;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,10 @@ public final class RaftMember {
     private final EventLoop loop;
     private final Network network;
     private final List<RaftMember> members;
+
+    /** The terms of the entries that any member has applied, by their indexes. */
+    private final Map<Long, Long> appliedTerms;
+
     private final int id;
     private final Random random;
 
@@ -64,6 +70,7 @@ public final class RaftMember {
         this.loop = loop;
         this.network = network;
         this.members = members;
+        this.appliedTerms = id == 0 ? new HashMap<>() : members.get(0).appliedTerms;
         this.id = id;
         this.random = loop.random("raft " + id);
         this.matched = new long[size];
@@ -442,6 +449,7 @@ public final class RaftMember {
         }
         long end = applied + 1 + random.nextInt((int) (reach - applied));
         List<RaftEntry> entries = log.range(applied + 1, end);
+        entries.forEach(this::requireSameEverywhere);
         applied = end;
         noted = end > noted.index() ? new EntryId(end, log.termAt(end)) : noted;
         replica.apply(entries);
@@ -450,6 +458,14 @@ public final class RaftMember {
             replica.leads(term);
         }
         applySoon();
+    }
+
+    /** State Machine Safety (figure 3.2). Only a member that votes after it has lost entries can break it. */
+    private void requireSameEverywhere(RaftEntry entry) {
+        if (appliedTerms.computeIfAbsent(entry.index(), index -> entry.term()) != entry.term()) {
+            throw new IllegalStateException(
+                    "a committed entry was lost: another one is applied at index " + entry.index());
+        }
     }
 
     /** Replaces the log up to what is applied by a snapshot. */

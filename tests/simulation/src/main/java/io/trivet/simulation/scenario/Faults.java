@@ -5,12 +5,14 @@ import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
 /** What happens to nodes and to the network between them. */
 public final class Faults implements Scenario {
     private static final int LONGEST_MILLIS = 2_000;
+    private static final List<RaftFiles.Fault> FAULTS = List.of(RaftFiles.Fault.values());
     private static final Duration BEHIND = Duration.ofMillis(200);
     private static final int MOST_LOST_PERCENT = 30;
     private static final int MOST_HOURS = 100;
@@ -48,7 +50,7 @@ public final class Faults implements Scenario {
             case 8 -> cut(run, time, () -> cluster.lose(random.nextInt(MOST_LOST_PERCENT)));
             case 9 -> cluster.shiftClock(id, Duration.ofHours(random.nextInt(2 * MOST_HOURS) - MOST_HOURS));
             case 10 -> cluster.snapshot(id);
-            case 11 -> restartWithFault(run, random, id, time);
+            case 11 -> restartWithFault(run, id, FAULTS.get(random.nextInt(FAULTS.size())), time);
             default -> {
                 if (random.nextBoolean()) {
                     loseQuorum(run, random, id, other, time);
@@ -59,16 +61,16 @@ public final class Faults implements Scenario {
         }
     }
 
-    private static void restartWithFault(Run run, Random random, int id, Duration time) {
-        RaftFiles.Fault[] faults = RaftFiles.Fault.values();
+    private static void restartWithFault(Run run, int id, RaftFiles.Fault fault, Duration time) {
         run.cluster().crash(id);
-        run.cluster().damage(id, faults[random.nextInt(faults.length)]);
+        run.cluster().damage(id, fault);
         run.loop().after(time.toNanos() / 4, () -> run.cluster().start(id));
     }
 
-    /** Of three nodes, only two have the last entries. Both crash, and the one that returns first has a fault of its files. */
+    /** Of three nodes, only two have the last entries. Both crash, and the one that returns first has lost entries. */
     private static void loseQuorum(Run run, Random random, int id, int other, Duration time) {
         Cluster cluster = run.cluster();
+        RaftFiles.Fault loss = random.nextBoolean() ? RaftFiles.Fault.LOST_ALL : RaftFiles.Fault.TRUNCATED_LOG;
         int third = IntStream.range(0, cluster.size())
                 .filter(node -> node != id && node != other)
                 .findFirst()
@@ -76,7 +78,7 @@ public final class Faults implements Scenario {
         cut(run, BEHIND, () -> cluster.cut(id, third));
         run.loop().after(BEHIND.toNanos(), () -> {
             cluster.crash(id);
-            restartWithFault(run, random, other, Duration.ZERO);
+            restartWithFault(run, other, loss, Duration.ZERO);
             run.loop().after(2 * time.toNanos(), () -> cluster.start(id));
         });
     }
