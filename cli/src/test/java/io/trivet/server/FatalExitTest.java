@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.testing.JavaProcess;
 import io.trivet.testing.RecordedLog;
 import java.io.BufferedReader;
@@ -46,6 +47,17 @@ class FatalExitTest {
                     last.getFormattedMessage()
                             .startsWith("the node ends with exit code 5: cannot listen on the http address"),
                     last::getFormattedMessage);
+        }
+    }
+
+    /** A restart for a takeover may be refused for a moment. A service manager must try again. */
+    @Test
+    void when_aNodeThatHasRunIsRefused_then_onlyDivergenceKeepsItDown() {
+        for (Reason reason : Reason.values()) {
+            assertEquals(
+                    reason == Reason.DIVERGED ? ExitCode.DATA_FOLDER : ExitCode.STORAGE,
+                    FatalExit.code(reason.because("refused")),
+                    reason::name);
         }
     }
 

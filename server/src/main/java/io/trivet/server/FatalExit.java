@@ -56,10 +56,8 @@ public final class FatalExit implements FatalErrorHandler {
 
     /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/exit-codes.md. */
     static ExitCode code(@Nullable Throwable storageFailure) {
-        if (storageFailure instanceof Refusal refusal) {
-            return refusal.exitCode();
-        }
-        return storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
+        boolean hasDiverged = storageFailure instanceof Refusal refusal && refusal.reason() == Refusal.Reason.DIVERGED;
+        return hasDiverged || storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
     }
 
     @Override
