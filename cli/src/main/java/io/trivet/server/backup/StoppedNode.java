@@ -111,7 +111,6 @@ public final class StoppedNode implements Source {
             throw new BackupException(Kind.DISK, "cannot copy " + dataDir + " to " + work + ": " + reason(e), e);
         }
         try (Store store = Store.open(DataFiles.store(work), folder.identity().clusterId(), STORE)) {
-
             if (salvages) {
                 OfflineLog.salvage(folder.raft(), store);
             } else {

@@ -20,7 +20,6 @@ final class Failures {
             return ExitCode.CONFIGURATION;
         } else if (failure instanceof Refusal e) {
             return e.exitCode();
-
         } else if (failure instanceof BackupException e) {
             return exitCode(e.kind());
         } else if (failure instanceof ClusterException || failure instanceof TrivetException) {

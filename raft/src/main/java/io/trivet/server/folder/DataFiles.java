@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Names the files of a data directory. No other class does. Stateless.
+ * Names the files of a data directory. The store, the log and a checkpoint name what is inside their own directories. Stateless.
  *
  * <pre>
  * node.json, node.json.copy   which node the directory belongs to: {@link NodeIdentity}

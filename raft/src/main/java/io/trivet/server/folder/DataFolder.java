@@ -344,7 +344,7 @@ public final class DataFolder implements AutoCloseable {
     private void makeRaftFolders() throws IOException {
         if (hasLostLog()) {
             throw Reason.LOST_LOG.because("the data folder " + root
-                    + " has lost its raft log, and with it what it has acknowledged; it must not" + " take part again");
+                    + " has lost its raft log, and with it what it has acknowledged; it must not take part again");
         }
         // JRaft creates missing folders, but does not sync the one that contains them. Its vote and its snapshots could
         // then be lost with their folders. It also relies on what it finds in them, which a kill may have kept from

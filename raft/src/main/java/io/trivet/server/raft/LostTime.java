@@ -48,7 +48,6 @@ final class LostTime {
         for (long index = applied; index > applied - MAX_ENTRIES; index--) {
             RaftEntry entry = EntryCodec.decode(log.read(index));
             if (entry == null || (index == applied && entry.id().term() != store.appliedTerm())) {
-
                 break; // the log does not have what the store has applied
             } else if (entry.proposal() == null) {
                 continue;

@@ -17,7 +17,6 @@ import java.util.function.Supplier;
 final class PeerReports implements MemberReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Question<byte[]> REPORT = new Question<>(PeerRequest.Kind.METRICS, body -> body);
-    ;
 
     private final RaftContext context;
     private volatile Supplier<CompletableFuture<byte[]>> own =

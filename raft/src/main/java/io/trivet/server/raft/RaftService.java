@@ -98,7 +98,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     /**
      * Starts JRaft, and builds the paths of reads and writes. Until {@link #takePart}, the node neither votes, nor asks for a vote, nor
-     * acknowledges an entry. From now on only the apply thread writes the store.
+     * acknowledges an entry; only a cluster's single voter elects itself. From now on only the apply thread writes the store.
      *
      * @param restartCheck as in {@link Takeovers}
      * @throws RuntimeException when the log or the vote cannot be used
@@ -198,8 +198,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     private JRaftNode startNode(LogApplier applier) {
         Members members = admitted.members();
-        EntryId applied =
-                new EntryId(store.appliedIndex(), store.appliedTerm()); // a node that runs may apply entries at once
+        // Read first: a node that runs may apply entries at once.
+        EntryId applied = new EntryId(store.appliedIndex(), store.appliedTerm());
         JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.marks()::acknowledged);
         JRaftNode started = local.opened(JRaftNode.start(
                 scheduler,
@@ -304,11 +304,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, local.folder(), timer, local.fatal()));
         monitorMembers(scheduleSnapshots(), guards.replicas());
         monitorDisk();
-        local.opened(
-                () -> { // the outcome of writes that are proposed and not applied by now is unknown
-                    writes.stop();
-                    timer.close();
-                });
+        local.opened(this::stopWork);
+    }
+
+    /** The outcome of writes that are proposed and not applied by now is unknown. */
+    private void stopWork() {
+        writes.stop();
+        timer.close();
     }
 
     private SnapshotSchedule scheduleSnapshots() {

@@ -35,7 +35,7 @@ public final class JRaftGlobals {
      * replication stops for good while heartbeats go on (sofa-jraft #1271, #1272). The queue is bounded by the writes
      * in flight. JRaft keeps the pool for as long as the process runs, so it does not come from a node's scheduler.
      */
-    public static void prepareGroup(String groupId) {
+    static void prepareGroup(String groupId) {
         if (!GROUPS.add(groupId)) {
             return;
         }

@@ -43,7 +43,6 @@ public interface Voter {
 
     /**
      * Enters the later term that another voter is in, if this node is still a follower in the term in which it asked.
-     *
      */
     void enterTermOf(Address other, long term, long later);
 }

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * writes never queue behind log replication. A request is sent at most once. Thread-safe; nothing blocks.
  */
 public final class PeerTransport {
-    ;
-
     private final String clusterId;
     private volatile String group = "";
     private final PeerConnections connections;

@@ -14,11 +14,8 @@ import java.util.function.Consumer;
  * applies up to its commit index. Thread-safe.
  */
 final class QuorumRound implements ReadBarrier.Round {
-    ;
-
     private final Scheduler scheduler;
     private final RaftNode node;
-
     private final Leadership leadership;
     private final Duration timeout;
 
@@ -26,7 +23,6 @@ final class QuorumRound implements ReadBarrier.Round {
     QuorumRound(Scheduler scheduler, RaftNode node, Leadership leadership, Duration timeout) {
         this.scheduler = scheduler;
         this.node = node;
-
         this.leadership = leadership;
         this.timeout = timeout;
     }

@@ -49,7 +49,6 @@ public final class Donor {
 
     /** Of a node that repairs itself. */
     static Donor of(String id, Remains remains) {
-
         DonorReport report = new DonorReport(
                 id,
                 State.IN_REPAIR,

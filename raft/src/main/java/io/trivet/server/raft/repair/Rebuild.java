@@ -287,10 +287,8 @@ public final class Rebuild implements Closeable {
     }
 
     private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
-
         RaftMeta.Vote vote =
                 plan.hardState(remains.promises(), snapshotTerm, config.self().raft());
-
         MarksFile.read(
                         folder.raft(),
                         Objects.requireNonNull(folder.identity().formation()).id())

@@ -53,14 +53,12 @@ public final class RaftMeta implements RaftMetaStorage {
     private Consumer<RaftException> failed = failure -> {};
 
     /**
-     *
      * @param writing runs while the file is written
      * @param isNew whether this node has never had an entry; asked once the log is open
      */
     RaftMeta(Path raft, Stopwatch writing, BooleanSupplier isNew) {
         this.raft = raft;
         this.file = DataFiles.vote(raft);
-
         this.writing = writing;
         this.isNew = isNew;
     }

@@ -135,7 +135,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
         return metrics;
     }
 
-    /** Called before JRaft's node stops, which closes the files. */
+    /** Called before JRaft's node stops, which closes the files. May be called again. */
     @Override
     public void close() {
         space.close();

@@ -40,7 +40,6 @@ public final class LogFork {
      * Does nothing unless the data folder has noted a takeover.
      *
      * @throws Refusal when the node is left out
-     *
      */
     public static void complete(DataFolder folder, Store store) throws IOException {
         NodeIdentity self = folder.identity();

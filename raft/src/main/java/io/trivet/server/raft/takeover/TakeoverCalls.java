@@ -27,8 +27,6 @@ final class TakeoverCalls {
     /** For an answer that needs the disk, which may have to read a whole log. */
     static final Duration DISK_PATIENCE = Duration.ofSeconds(20);
 
-    ;
-
     /** {@link PeerTransport#ask} in a node. */
     interface Transport {
         CompletableFuture<PeerResponse> ask(Address to, Kind kind, byte[] body, Deadline deadline);

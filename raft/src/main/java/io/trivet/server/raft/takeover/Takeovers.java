@@ -124,7 +124,6 @@ public final class Takeovers implements AutoCloseable {
 
     /** The answer to a request of a takeover. */
     public CompletableFuture<PeerResponse> answer(Kind kind, byte[] body) {
-
         CompletableFuture<byte[]> answer = switch (kind) {
             case REPORT_LOG ->
                 Tasks.on(
@@ -133,7 +132,7 @@ public final class Takeovers implements AutoCloseable {
                                 .encode());
             case TAKE_OVER ->
                 Tasks.on(disk, () -> NodeIdentity.decode(body))
-                        .thenCompose(bearer -> follow(bearer))
+                        .thenCompose(this::follow)
                         .thenApply(done -> presence());
             default -> CompletableFuture.completedFuture(presence());
         };

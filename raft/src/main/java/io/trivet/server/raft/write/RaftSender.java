@@ -36,7 +36,6 @@ public final class RaftSender implements WriteSender {
     private final QueueMetrics metrics;
 
     public RaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
-
         this.node = context.node();
         this.raftState = context.raftState();
         this.members = context.members();
@@ -66,7 +65,6 @@ public final class RaftSender implements WriteSender {
     }
 
     private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {
-
         byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis()), store.level());
         metrics.appending(writes.size());
         return node.append(entry);

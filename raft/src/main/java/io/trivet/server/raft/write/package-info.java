@@ -6,8 +6,8 @@
  *   <li>{@link RaftSender} appends the batch if this node leads and {@link SpaceGate} lets it pass. Otherwise it sends
  *       the batch to the leader, where {@code PeerService} adds it to that node's queue.
  *   <li>JRaft has a majority sync the entry, each in its {@code JRaftLogStorage}.
- *   <li>{@link LogApplier} applies the entry to the {@code Store}, on every member.
- *   <li>On the leader, {@link PendingProposal} brings the outcomes back to the queue, which completes the write.
+ *   <li>{@code LogApplier} applies the entry to the {@code Store}, on every member.
+ *   <li>On the leader, {@code PendingProposal} brings the outcomes back to the queue, which completes the write.
  * </ol>
  */
 @NullMarked

@@ -31,7 +31,6 @@ class ReadRoundTest {
     private boolean stopped;
     private Runnable duringRound = () -> {};
     private @Nullable Boolean answer = true;
-    ;
     private Result followers = Result.CONFIRMED;
     private Runnable duringQuestion = () -> {};
     private @Nullable Address asked;
