@@ -227,7 +227,6 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         });
         timer.execute(this::reportApplied);
         context.leadership().onSuccession(writes::leaderChanged);
-        context.leadership().onSuccession(() -> timer.execute(this::signTerm));
     }
 
     private void reportApplied() {
@@ -281,6 +280,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     /** From now on the node votes, asks for votes, acknowledges entries, and responds to all requests of members. */
     public void takePart(Guards guards) {
+        context.leadership().onSuccession(() -> timer.execute(this::signTerm));
+        timer.execute(this::signTerm); // a single voter may lead already
         network.giveDataTo(context::mayHaveData);
         network.takePartInRaft(
                 rpcThreads,
