@@ -1,7 +1,7 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.NodeUser;
-import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Member;
@@ -10,7 +10,6 @@ import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.CertificateAuthority.Credential;
 import io.trivet.server.tls.TlsException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,10 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet certs}: makes a CA and the certificates of a cluster. */
 @Command(
@@ -35,10 +32,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Creates a CA and a certificate for each member of a cluster, if you have no CA of your own.",
             "An existing CA in DIR is reused, so this also renews certificates. Nodes reload the files automatically."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class CertsCommand implements Callable<Integer> {
+        })
+final class CertsCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
     private static final String AUTHORITY = "ca";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
@@ -71,17 +66,12 @@ final class CertsCommand implements Callable<Integer> {
             description = "how long the certificates are valid; by default 825, the most that some clients accept")
     private int days;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ConfigException, TlsException {
         if (config == null && clients.isEmpty()) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "say for whom: --config or --client");
+            throw misuse("say for whom: --config or --client");
         } else if (days < 1 || days > AUTHORITY_VALID.toDays()) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--days must be from 1 to " + AUTHORITY_VALID.toDays());
+            throw misuse("--days must be from 1 to " + AUTHORITY_VALID.toDays());
         }
         List<Member> members = config == null ? List.of() : ConfigLoader.members(config);
         Optional<NodeUser> nodes = config == null ? Optional.empty() : nodeUser(config);
@@ -104,10 +94,8 @@ final class CertsCommand implements Callable<Integer> {
         names.filter(name -> !NAME.matcher(name).matches() || name.equalsIgnoreCase(AUTHORITY))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new CommandLine.ParameterException(
-                            spec.commandLine(),
-                            "there can be no certificate for '" + name
-                                    + "': a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not " + AUTHORITY);
+                    throw misuse("there can be no certificate for '" + name
+                            + "': a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not " + AUTHORITY);
                 });
     }
 
@@ -155,11 +143,5 @@ final class CertsCommand implements Callable<Integer> {
         print("made " + certificate + " and " + key
                 + owner.map(user -> ", which belongs to " + user.name()).orElse("") + ", valid until "
                 + credential.certificate().getNotAfter().toInstant());
-    }
-
-    private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

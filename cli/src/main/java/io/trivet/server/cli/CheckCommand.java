@@ -3,8 +3,8 @@ package io.trivet.server.cli;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.CheckedMember;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
@@ -19,8 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet check}: has all members read their files and compare their replicas, and says whether each is sound. */
 @Command(
@@ -28,19 +26,13 @@ import picocli.CommandLine.Spec;
         description = {
             "Makes all members scrub their files and compare their replicas now.",
             "Prints one line per member. Exits with 9 unless all are healthy. A corrupt member repairs itself."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class CheckCommand implements Callable<Integer> {
+        })
+final class CheckCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Mixin
     private final Endpoints endpoints = new Endpoints();
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws ClusterException, ConfigException, InterruptedException {
@@ -72,18 +64,15 @@ final class CheckCommand implements Callable<Integer> {
             members.forEach((id, member) -> member.update(now.get(id), elapsed));
             if (ProgressLine.IS_SEEN && elapsed.minus(shownAt).compareTo(PROGRESS_INTERVAL) >= 0) {
                 shownAt = elapsed;
-                spec.commandLine()
-                        .getErr()
-                        .println(members.entrySet().stream()
-                                .map(member -> member.getKey() + " "
-                                        + member.getValue().progress())
-                                .collect(Collectors.joining(", ", "checking: ", "")));
+                err().println(members.entrySet().stream()
+                        .map(member -> member.getKey() + " " + member.getValue().progress())
+                        .collect(Collectors.joining(", ", "checking: ", "")));
             }
         }
     }
 
     private int report(Map<String, CheckedMember> members) throws ClusterException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         boolean areSound = true;
         for (Map.Entry<String, CheckedMember> member : members.entrySet()) {
             CheckedMember.Result result =

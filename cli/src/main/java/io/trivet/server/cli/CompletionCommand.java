@@ -1,13 +1,11 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.failure.ExitCode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet completion}. */
 @Command(
@@ -15,17 +13,11 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the completion script for bash and zsh.",
             "For this shell: source <(bin/trivet completion)"
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class CompletionCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
+        })
+final class CompletionCommand extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         String script = AutoComplete.bash("trivet", spec.root().commandLine());
         // picocli turns off the shell's own completion, of files, for arguments that may be more than a file's name
         out.println(script.replace("compopt +o default", "compopt -o default"));

@@ -2,8 +2,8 @@ package io.trivet.server.cli;
 
 import io.trivet.client.http.Answer;
 import io.trivet.server.Version;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -30,10 +30,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet debug}: what a support request needs, in one file. */
 @Command(
@@ -43,10 +41,8 @@ import picocli.CommandLine.Spec;
                     + "this machine it has the configuration without secrets, the log, a thread dump and the file "
                     + "sizes.",
             "It contains no records. Review the log before you send it."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class DebugCommand implements Callable<Integer> {
+        })
+final class DebugCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final long TOOL_SECONDS = 30;
     private static final int LOG_BYTES = 20 << 20;
@@ -69,10 +65,6 @@ final class DebugCommand implements Callable<Integer> {
             description = "the node's log; by default the journal of the systemd service trivet")
     private @Nullable Path log;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ConfigException {
         List<URI> nodes = endpoints.all();
@@ -94,7 +86,7 @@ final class DebugCommand implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "cannot write " + file + ": " + Disk.reason(e), e);
         }
-        spec.commandLine().getOut().println("wrote " + file);
+        out().println("wrote " + file);
         return ExitCode.OK.code();
     }
 

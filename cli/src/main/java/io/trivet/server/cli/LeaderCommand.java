@@ -3,8 +3,8 @@ package io.trivet.server.cli;
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
@@ -15,17 +15,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet leader}: shows the leader, or changes it. */
-@Command(
-        name = "leader",
-        description = "Transfers leadership to a member. Without NODE, prints the leader.",
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class LeaderCommand implements Callable<Integer> {
+@Command(name = "leader", description = "Transfers leadership to a member. Without NODE, prints the leader.")
+final class LeaderCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -35,13 +29,9 @@ final class LeaderCommand implements Callable<Integer> {
     @Mixin
     private final Endpoints endpoints = new Endpoints();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ClusterException, ConfigException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try (TrivetClient client = endpoints.connect()) {
             String leader = client.status().leader();
             if (node != null) {

@@ -3,9 +3,9 @@ package io.trivet.server.cli;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.LogLevels.Logger;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
 import java.io.PrintWriter;
@@ -15,11 +15,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet log-level}: shows the log levels of a running node, or changes one for some time. */
 @Command(
@@ -27,10 +24,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows the log levels of a running node, or changes one temporarily.",
             "It uses the first node that responds, and prints its name. Choose a node with --endpoint."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class LogLevelCommand implements Callable<Integer> {
+        })
+final class LogLevelCommand extends BaseCommand implements Callable<Integer> {
     private static final String CONFIGURED = "configured";
     private static final String TRIVET = "io.trivet";
     private static final Duration HOUR = Duration.ofHours(1);
@@ -58,17 +53,13 @@ final class LogLevelCommand implements Callable<Integer> {
     @Mixin
     private final Endpoints endpoints = new Endpoints();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ConfigException {
         if (level == null && (logger != null || time != null)) {
-            throw new ParameterException(spec.commandLine(), "--logger and --for need a level, such as DEBUG");
+            throw misuse("--logger and --for need a level, such as DEBUG");
         }
         try (TrivetClient client = endpoints.connect()) {
-            print(spec.commandLine().getOut(), levels(client));
+            print(out(), levels(client));
         }
         return ExitCode.OK.code();
     }

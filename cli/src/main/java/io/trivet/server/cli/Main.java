@@ -1,7 +1,6 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.cli.migrate.MigrateCommand;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.takeover.TakeoverCommand;
@@ -15,7 +14,6 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The command line: {@code bin/trivet}. */
 @Command(
@@ -37,9 +35,6 @@ import picocli.CommandLine.Spec;
             ClusterScriptCommand.class,
             TrainingCommand.class
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class,
-        synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
             "Exit codes:",
@@ -58,11 +53,7 @@ import picocli.CommandLine.Spec;
             "  70  get, put or another key command failed unexpectedly",
             "  143  graceful shutdown after SIGTERM"
         })
-public final class Main implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
+public final class Main extends CommandGroup {
     private Main() {}
 
     public static void main(String[] arguments) {
@@ -141,11 +132,6 @@ public final class Main implements Runnable {
         }
         err.flush();
         return ExitCode.CONFIGURATION.code();
-    }
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do");
     }
 
     /**

@@ -8,7 +8,6 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
@@ -20,53 +19,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet member}: lists the members of the cluster, and changes them. */
-@Command(
-        name = "member",
-        description = "Lists and changes the members of a running cluster.",
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class,
-        synopsisSubcommandLabel = "COMMAND")
-final class MemberCommand implements Runnable {
+@Command(name = "member", description = "Lists and changes the members of a running cluster.")
+final class MemberCommand extends CommandGroup {
     private static final String ROW = "%-16s %-12s %-22s %-22s %8s %9s%s%n";
     private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do");
-    }
-
-    /** What all of the commands need. */
-    static final class Common {
-        @CommandLine.Mixin
-        private final Endpoints endpoints = new Endpoints();
-
-        @Spec(Spec.Target.MIXEE)
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
-
-        TrivetClient connect() throws ConfigException {
-            return endpoints.connect();
-        }
-
-        void print(String line) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(line);
-            out.flush();
-        }
-    }
 
     static final class WaitOption {
         @Option(
@@ -79,10 +42,10 @@ final class MemberCommand implements Runnable {
     }
 
     @Command(name = "list", description = "Lists the members.", mixinStandardHelpOptions = true)
-    void list(@CommandLine.Mixin Common common) throws ConfigException {
-        PrintWriter out = common.spec.commandLine().getOut();
+    void list(@Mixin Endpoints endpoints) throws ConfigException {
+        PrintWriter out = out();
         List<Member> members;
-        try (TrivetClient client = common.connect()) {
+        try (TrivetClient client = endpoints.connect()) {
             members = client.status().members();
         }
         out.printf(Locale.ROOT, ROW, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
@@ -110,8 +73,8 @@ final class MemberCommand implements Runnable {
             },
             mixinStandardHelpOptions = true)
     void add(
-            @CommandLine.Mixin Common common,
-            @CommandLine.Mixin WaitOption waiting,
+            @Mixin Endpoints endpoints,
+            @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id,
             @Option(names = "--raft", required = true, paramLabel = "HOST:PORT", description = "its raft address")
                     String raft,
@@ -119,21 +82,21 @@ final class MemberCommand implements Runnable {
                     String http,
             @Option(names = "--observer", description = "adds a non-voting replica") boolean observer)
             throws ClusterException, ConfigException, InterruptedException {
-        try (TrivetClient client = common.connect()) {
-            added(common, client, id, raft, http, observer);
-            caughtUp(common, client, waiting, id, observer);
+        try (TrivetClient client = endpoints.connect()) {
+            added(client, id, raft, http, observer);
+            caughtUp(client, waiting, id, observer);
         }
     }
 
     @Command(name = "promote", description = "Promotes an observer to a voter.", mixinStandardHelpOptions = true)
     void promote(
-            @CommandLine.Mixin Common common,
-            @CommandLine.Mixin WaitOption waiting,
+            @Mixin Endpoints endpoints,
+            @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id)
             throws ClusterException, ConfigException, InterruptedException {
-        try (TrivetClient client = common.connect()) {
+        try (TrivetClient client = endpoints.connect()) {
             changed(client::promoteMember, id, "promoted");
-            caughtUp(common, client, waiting, id, false);
+            caughtUp(client, waiting, id, false);
         }
     }
 
@@ -142,13 +105,13 @@ final class MemberCommand implements Runnable {
             description = "Demotes a voter to an observer, a non-voting replica.",
             mixinStandardHelpOptions = true)
     void demote(
-            @CommandLine.Mixin Common common,
-            @CommandLine.Mixin WaitOption waiting,
+            @Mixin Endpoints endpoints,
+            @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id)
             throws ClusterException, ConfigException, InterruptedException {
-        try (TrivetClient client = common.connect()) {
+        try (TrivetClient client = endpoints.connect()) {
             changed(client::demoteMember, id, "demoted");
-            caughtUp(common, client, waiting, id, true);
+            caughtUp(client, waiting, id, true);
         }
     }
 
@@ -168,11 +131,10 @@ final class MemberCommand implements Runnable {
             description = "Removes a member permanently. Its node exits, and its data directory cannot be reused.",
             mixinStandardHelpOptions = true)
     void remove(
-            @CommandLine.Mixin Common common,
-            @Parameters(paramLabel = "ID", description = "the name of the node") String id)
+            @Mixin Endpoints endpoints, @Parameters(paramLabel = "ID", description = "the name of the node") String id)
             throws ClusterException, ConfigException {
-        try (TrivetClient client = common.connect()) {
-            removed(common, client, id);
+        try (TrivetClient client = endpoints.connect()) {
+            removed(client, id);
         }
     }
 
@@ -184,13 +146,13 @@ final class MemberCommand implements Runnable {
             },
             mixinStandardHelpOptions = true)
     void replace(
-            @CommandLine.Mixin Common common,
-            @CommandLine.Mixin WaitOption waiting,
+            @Mixin Endpoints endpoints,
+            @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id,
             @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable String raft,
             @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable String http)
             throws ClusterException, ConfigException, InterruptedException {
-        try (TrivetClient client = common.connect()) {
+        try (TrivetClient client = endpoints.connect()) {
             Optional<Member> member = member(client, id);
             String newRaft = raft != null ? raft : member.map(Member::raft).orElse("");
             String newHttp = http != null ? http : member.map(Member::http).orElse("");
@@ -201,20 +163,20 @@ final class MemberCommand implements Runnable {
             }
             boolean observer = member.map(Member::observer).orElse(false);
             if (member.isPresent()) {
-                removed(common, client, id);
+                removed(client, id);
             }
             try {
-                added(common, client, id, newRaft, newHttp, observer);
+                added(client, id, newRaft, newHttp, observer);
             } catch (ClusterException | TrivetException e) {
                 throw new ClusterException(Failures.sentence(e) + "; " + id
                         + " is removed, go on with: bin/trivet member add " + id + " --raft " + newRaft + " --http "
                         + newHttp + (observer ? " --observer" : ""));
             }
-            caughtUp(common, client, waiting, id, observer);
+            caughtUp(client, waiting, id, observer);
         }
     }
 
-    private static void removed(Common common, TrivetClient client, String id) throws ClusterException {
+    private void removed(TrivetClient client, String id) throws ClusterException {
         try {
             client.removeMember(id);
         } catch (OutcomeUnknownException e) {
@@ -222,10 +184,10 @@ final class MemberCommand implements Runnable {
         } catch (TrivetException e) {
             throw new ClusterException(id + " is not removed: " + ClientFailure.detail(e));
         }
-        common.print("removed " + id);
+        print("removed " + id);
     }
 
-    private static void added(Common common, TrivetClient client, String id, String raft, String http, boolean observer)
+    private void added(TrivetClient client, String id, String raft, String http, boolean observer)
             throws ClusterException {
         try {
             if (observer) {
@@ -238,7 +200,7 @@ final class MemberCommand implements Runnable {
         } catch (TrivetException e) {
             throw new ClusterException(id + " is not added: " + ClientFailure.detail(e));
         }
-        common.print("added " + id + "; start its node with an empty data folder, if it does not run yet");
+        print("added " + id + "; start its node with an empty data folder, if it does not run yet");
     }
 
     /** Fails unless a node shows that a change has happened. If no node shows it, it may still have happened. */
@@ -251,7 +213,7 @@ final class MemberCommand implements Runnable {
     }
 
     /** Waits until a member has all data and, unless it is an observer, votes; prints each change of its state. */
-    private static void caughtUp(Common common, TrivetClient client, WaitOption waiting, String id, boolean observer)
+    private void caughtUp(TrivetClient client, WaitOption waiting, String id, boolean observer)
             throws ClusterException, InterruptedException {
         Duration given = waiting.time;
         Duration time = given == null ? WITHOUT_PROGRESS : given;
@@ -268,7 +230,7 @@ final class MemberCommand implements Runnable {
                 end = System.nanoTime() + time.toNanos();
             }
             if (!now.equals(shown)) {
-                common.print(id + " " + now);
+                print(id + " " + now);
                 shown = now;
             }
             if (now.equals(observer ? MemberProgress.OBSERVES : MemberProgress.VOTES)) {

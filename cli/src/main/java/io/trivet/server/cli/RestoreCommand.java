@@ -5,8 +5,8 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restore;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -18,10 +18,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet restore}: fills the data folder of one node from a backup. */
 @Command(
@@ -30,10 +28,8 @@ import picocli.CommandLine.Spec;
             "Restores one node's data directory from a backup. Run it for each member, with the same file, "
                     + "before any of them starts. Together they form a new cluster.",
             "Nothing is changed until the whole file is verified. If it is interrupted, run it again."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class RestoreCommand implements Callable<Integer> {
+        })
+final class RestoreCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description =
@@ -69,30 +65,24 @@ final class RestoreCommand implements Callable<Integer> {
                     "omits the backup's tokens, which may have been revoked since; must be the same on all members")
     private boolean dropTokens;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ConfigException, BackupException {
         Main.logOnlyWarnings();
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
         Restore.Result result;
         try (BackupInput input = BackupInput.open(file, null, System.in);
-                ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+                ProgressLine progress = new ProgressLine(err())) {
             result =
                     new Restore(nodeConfig, bump, moveAside, dropTokens, Version.current()).run(input.file(), progress);
         }
         if (result.used() >= result.revision()) {
-            spec.commandLine()
-                    .getErr()
-                    .printf(
+            err().printf(
                             Locale.ROOT,
                             "warning: the node that was here is at revision %d, so clients may take new records for those that"
                                     + " they know: restore all members again with a larger --bump-revision%n",
                             result.used());
         }
-        print(spec.commandLine().getOut(), nodeConfig, result);
+        print(out(), nodeConfig, result);
         return ExitCode.OK.code();
     }
 

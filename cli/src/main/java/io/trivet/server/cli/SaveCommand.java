@@ -13,9 +13,9 @@ import io.trivet.server.backup.StoppedNode;
 import io.trivet.server.backup.StreamTarget;
 import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
@@ -35,13 +35,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code trivet snapshot save}: saves a backup of a running node, or from the folder of one that will not run again.
@@ -55,10 +52,8 @@ import picocli.CommandLine.Spec;
                     + "incarnation of the cluster.",
             "With --data-dir, it is built from the store and the whole log of a stopped node, which are not "
                     + "modified. Use this for disaster recovery after a permanent loss of quorum."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class SaveCommand implements Callable<Integer> {
+        })
+final class SaveCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String STANDARD_OUTPUT = "-";
 
@@ -109,10 +104,6 @@ final class SaveCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Duration patience;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws BackupException, ConfigException {
         Main.logOnlyWarnings();
@@ -128,10 +119,8 @@ final class SaveCommand implements Callable<Integer> {
                     .code();
         }
         if (keep != null && Files.notExists(file)) {
-            spec.commandLine()
-                    .getErr()
-                    .println("trivet: there is no folder " + file
-                            + " yet, and it is made; is the disk for backups mounted?");
+            err().println("trivet: there is no folder " + file
+                    + " yet, and it is made; is the disk for backups mounted?");
         }
         Target target = keep == null ? new FileTarget(file, force) : new FolderTarget(file, Clock.systemUTC());
         Saved saved =
@@ -146,23 +135,19 @@ final class SaveCommand implements Callable<Integer> {
     private final class Rotation implements OldBackups.Report {
         @Override
         public void deleted(Path old) {
-            spec.commandLine().getOut().println("deleted " + old);
+            out().println("deleted " + old);
         }
 
         /** To standard error, which cron sends to the operator. */
         @Override
         public void kept(Path old, String reason) {
-            spec.commandLine()
-                    .getErr()
-                    .println("trivet: kept " + old + ": " + reason + "; move or delete it once you no longer need it");
+            err().println("trivet: kept " + old + ": " + reason + "; move or delete it once you no longer need it");
         }
     }
 
     private void print(Saved saved) {
         CheckpointManifest manifest = saved.backup().manifest();
-        spec.commandLine()
-                .getOut()
-                .printf(
+        out().printf(
                         Locale.ROOT,
                         "saved %s: cluster %s, revision %d, %d keys, %s, SHA-256 %s%n",
                         saved.file(),
@@ -175,9 +160,7 @@ final class SaveCommand implements Callable<Integer> {
 
     /** To standard error, as the backup itself may go to standard output. */
     private void printAge(URI node, Optional<Duration> age) {
-        spec.commandLine()
-                .getErr()
-                .println(
+        err().println(
                         "trivet: "
                                 + age.map(time -> String.format(
                                                 Locale.ROOT,
@@ -191,21 +174,17 @@ final class SaveCommand implements Callable<Integer> {
 
     private void checkOptions() {
         if (dataDir != null && endpoints.areGiven()) {
-            throw wrong("--data-dir goes neither with --endpoint nor with --config");
+            throw misuse("--data-dir goes neither with --endpoint nor with --config");
         } else if (salvages && dataDir == null) {
-            throw wrong("--salvage needs --data-dir");
+            throw misuse("--salvage needs --data-dir");
         } else if (isStale && (keep != null || dataDir != null)) {
-            throw wrong("--stale goes neither with --keep nor with --data-dir");
+            throw misuse("--stale goes neither with --keep nor with --data-dir");
         } else if (keep != null && (force || dataDir != null)) {
-            throw wrong("--keep goes neither with --force nor with --data-dir");
+            throw misuse("--keep goes neither with --force nor with --data-dir");
         } else if (file.toString().equals(STANDARD_OUTPUT) && (keep != null || force || dataDir != null)) {
-            throw wrong(
+            throw misuse(
                     "- stands for standard output, and goes neither with --keep nor with --force nor with --data-dir");
         }
-    }
-
-    private CommandLine.ParameterException wrong(String message) {
-        return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 
     private interface Attempt<T> {
@@ -221,7 +200,7 @@ final class SaveCommand implements Callable<Integer> {
             BackupException last = null;
             for (URI node : asked) {
                 if (last != null && !isBusy(last)) {
-                    spec.commandLine().getErr().println("trivet: " + last.getMessage() + "; asking the next node");
+                    err().println("trivet: " + last.getMessage() + "; asking the next node");
                 }
                 try (TrivetClient client = endpoints.connectTo(node)) {
                     return attempt.from(
@@ -266,7 +245,7 @@ final class SaveCommand implements Callable<Integer> {
     }
 
     private Saved save(Target target, Source source) throws BackupException {
-        try (ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+        try (ProgressLine progress = new ProgressLine(err())) {
             return target.save(source, progress);
         }
     }

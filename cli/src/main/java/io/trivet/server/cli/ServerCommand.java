@@ -4,7 +4,7 @@ import io.trivet.server.ConfiguredFiles;
 import io.trivet.server.FatalExit;
 import io.trivet.server.LogOutput;
 import io.trivet.server.Node;
-import io.trivet.server.cli.options.VersionProvider;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -19,9 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet server}: runs one node until the process is stopped. */
 @Command(
@@ -29,10 +27,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs one node.",
             "Without a configuration, it is a single-node cluster at http://127.0.0.1:8080, with data in ./data."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class ServerCommand implements Callable<Integer> {
+        })
+final class ServerCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "the node's configuration; see conf/reference.yaml")
     private @Nullable Path config;
 
@@ -48,10 +44,6 @@ final class ServerCommand implements Callable<Integer> {
                     "validates the configuration without starting the node; prints a summary, or all errors (exit code 2)")
     private boolean check;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ConfigException, TlsException {
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
@@ -60,7 +52,7 @@ final class ServerCommand implements Callable<Integer> {
             checkTls("http.tls", nodeConfig.http().tls());
             checkTls("raft.tls", nodeConfig.raft().tls());
             ConfiguredFiles.checkForNode(nodeConfig);
-            summary.print(spec.commandLine().getOut(), ConfigLoader.changes(config, overrides));
+            summary.print(out(), ConfigLoader.changes(config, overrides));
             return ExitCode.OK.code();
         }
         LoggerFactory.getLogger(ServerCommand.class).info("{}", summary.line());

@@ -8,8 +8,8 @@ import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Takeover;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.Text;
 import io.trivet.server.cli.takeover.TakeoverText;
 import io.trivet.server.client.ClusterException;
@@ -25,16 +25,10 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
-@Command(
-        name = "status",
-        description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.",
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-final class StatusCommand implements Callable<Integer> {
+@Command(name = "status", description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.")
+final class StatusCommand extends BaseCommand implements Callable<Integer> {
     private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %-18s %9s%n";
 
     private static final int SHOWN = 5;
@@ -42,23 +36,19 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private final Endpoints endpoints = new Endpoints();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ClusterException, ConfigException {
         ClusterStatus status;
         try (TrivetClient client = endpoints.connect()) {
             status = client.status();
         }
-        print(spec.commandLine().getOut(), status);
+        print(out(), status);
         if (status.leader() == null) { // without one, the node could not tell in time whether the token allows more
             throw new ClusterException(
                     "the cluster has no leader; it needs a majority of its members, or bin/trivet takeover if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
-            print(spec.commandLine().getOut(), client.load());
+            print(out(), client.load());
         } catch (TrivetException e) {
             // the token does not allow it, or the node is older
         }

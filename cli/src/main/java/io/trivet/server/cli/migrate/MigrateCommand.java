@@ -5,9 +5,9 @@ import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.server.cli.migrate.Mirror.EndedException;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
@@ -18,12 +18,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet migrate}. */
 @Command(
@@ -33,10 +30,8 @@ import picocli.CommandLine.Spec;
                     + "command. Records keep their revisions, versions and leases. Meanwhile the cluster is read-only.",
             "Then stop the programs that write to etcd, run it with --finish, and start them with the cluster's addresses.",
             "It never writes to etcd. After an interruption, run it again."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-public final class MigrateCommand implements Callable<Integer> {
+        })
+public final class MigrateCommand extends BaseCommand implements Callable<Integer> {
     /** Held, as they would lose their level otherwise. gRPC and Netty log stack traces for what the command says in a sentence. */
     private static final List<Logger> LIBRARIES = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
 
@@ -74,19 +69,14 @@ public final class MigrateCommand implements Callable<Integer> {
     @Option(names = "--abort", description = "deletes the copied data and opens the cluster for writes")
     private boolean aborts;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws ClusterException, ConfigException, InterruptedException {
         if (finishes && aborts) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--finish does not go with --abort");
+            throw misuse("--finish does not go with --abort");
         }
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         LIBRARIES.forEach(logger -> logger.setLevel(Level.OFF));
-        Screen screen =
-                new Screen(spec.commandLine().getOut(), spec.commandLine().getErr());
+        Screen screen = new Screen(out(), err());
         try (Connection cluster =
                 new Connection(new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), endpoints.token(), null))) {
             if (aborts) {

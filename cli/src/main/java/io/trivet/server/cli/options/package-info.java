@@ -1,4 +1,4 @@
-/** What several commands understand: whom to ask, and how numbers and times are written. */
+/** What several commands share: their output, whom to ask, and how numbers and times are written. */
 @NullMarked
 package io.trivet.server.cli.options;
 

@@ -4,9 +4,9 @@ import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.BackupException;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
@@ -21,15 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** What the commands for records have in common. */
-@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class)
-public abstract class RecordCommand implements Callable<Integer> {
+public abstract class RecordCommand extends BaseCommand implements Callable<Integer> {
     /** The content type of text, unless it is known better. */
     public static final String TEXT_TYPE = "text/plain; charset=utf-8";
 
@@ -47,10 +43,6 @@ public abstract class RecordCommand implements Callable<Integer> {
             converter = FlagConverter.Time.class,
             description = "how long to retry across the nodes, such as 500ms; by default 15s")
     private Duration timeout = Duration.ofSeconds(15);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
 
     protected RecordCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -99,16 +91,6 @@ public abstract class RecordCommand implements Callable<Integer> {
         PrintWriter err = err();
         err.println("trivet: " + Text.visible(message, "\n\t")); // which may quote a file
         err.flush();
-    }
-
-    /** Standard error. */
-    protected final PrintWriter err() {
-        return spec.commandLine().getErr();
-    }
-
-    /** To throw when the command line asks for something that cannot be. */
-    protected final CommandLine.ParameterException misuse(String message) {
-        return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 
     /** What an argument stands for: itself, or standard input for -, or a file for @FILE. */

@@ -2,15 +2,14 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.Takeover;
+import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.VersionProvider;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Settings;
 import io.trivet.server.failure.ExitCode;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -19,10 +18,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code trivet takeover}. */
 @Command(
@@ -31,10 +28,8 @@ import picocli.CommandLine.Spec;
             "Disaster recovery: forms a new cluster from the surviving members after quorum is lost.",
             "It shows its plan and asks for confirmation. Writes that only the lost members have will be missing.",
             "With --planned, it switches a running cluster over to other voters, without data loss."
-        },
-        mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class)
-public final class TakeoverCommand implements Callable<Integer> {
+        })
+public final class TakeoverCommand extends BaseCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Option(
@@ -58,10 +53,6 @@ public final class TakeoverCommand implements Callable<Integer> {
     @Mixin
     private final Endpoints endpoints = new Endpoints();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     public TakeoverCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -69,9 +60,9 @@ public final class TakeoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws ClusterException, ConfigException, InterruptedException {
         if (planned && !lost.isEmpty()) {
-            throw mistake("--planned loses no member, so it takes no --lost");
+            throw misuse("--planned loses no member, so it takes no --lost");
         } else if (planned == voters.isEmpty()) {
-            throw mistake("--planned and --voters go together");
+            throw misuse("--planned and --voters go together");
         } else if (planned) {
             moveVotes(names("--voters", voters));
         } else if (yes && lost.isEmpty()) {
@@ -84,7 +75,7 @@ public final class TakeoverCommand implements Callable<Integer> {
 
     private void moveVotes(List<String> wanted) throws ClusterException, ConfigException, InterruptedException {
         if (wanted.size() > Settings.MAX_MEMBERS) {
-            throw mistake("a cluster has at most " + Settings.MAX_MEMBERS + " members that vote");
+            throw misuse("a cluster has at most " + Settings.MAX_MEMBERS + " members that vote");
         }
         try (TrivetClient client = endpoints.connect()) {
             new PlannedTakeover(client, wanted, this::print).run();
@@ -93,7 +84,7 @@ public final class TakeoverCommand implements Callable<Integer> {
 
     /** That a majority answers is the more useful sentence, so the cluster is asked first. */
     private void refuseWithoutNames() throws ClusterException, ConfigException, InterruptedException {
-        ParameterException mistake = mistake("--yes needs --lost with the names of the lost members");
+        ParameterException mistake = misuse("--yes needs --lost with the names of the lost members");
         URI node;
         try {
             node = NodeChoice.of(endpoints);
@@ -125,24 +116,14 @@ public final class TakeoverCommand implements Callable<Integer> {
     private List<String> names(String option, List<String> given) {
         List<String> names = Names.parse(String.join(",", given));
         if (names.isEmpty()) {
-            throw mistake(option + " names no member");
+            throw misuse(option + " names no member");
         }
         Set<String> seen = new HashSet<>();
         for (String name : names) {
             if (!seen.add(name)) {
-                throw mistake(option + " names " + Text.line(name) + " twice");
+                throw misuse(option + " names " + Text.line(name) + " twice");
             }
         }
         return names;
-    }
-
-    private ParameterException mistake(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
-    }
-
-    private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

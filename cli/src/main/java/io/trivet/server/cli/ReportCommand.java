@@ -2,15 +2,15 @@ package io.trivet.server.cli;
 
 import io.trivet.server.backup.Restorable;
 import io.trivet.server.backup.Verification;
+import io.trivet.server.cli.options.BaseCommand;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** The options of the commands that report on a backup. */
-final class ReportOptions {
+/** A command that reports on a backup. */
+abstract class ReportCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "a backup or an etcd file; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
@@ -18,16 +18,12 @@ final class ReportOptions {
     @Option(names = "--json", description = "prints JSON")
     private boolean json;
 
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     Path file() {
         return file;
     }
 
     /** @param verification null when only the head of the backup was read */
-    void print(Restorable backup, @Nullable Verification verification) {
-        new BackupReport(file, backup, verification).print(spec.commandLine().getOut(), json);
+    void report(Restorable backup, @Nullable Verification verification) {
+        new BackupReport(file, backup, verification).print(out(), json);
     }
 }

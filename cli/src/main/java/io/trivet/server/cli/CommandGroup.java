@@ -1,0 +1,13 @@
+package io.trivet.server.cli;
+
+import io.trivet.server.cli.options.BaseCommand;
+import picocli.CommandLine.Command;
+
+/** A command that only has subcommands. */
+@Command(synopsisSubcommandLabel = "COMMAND")
+abstract class CommandGroup extends BaseCommand implements Runnable {
+    @Override
+    public final void run() {
+        throw misuse("say what to do");
+    }
+}

@@ -1,0 +1,36 @@
+package io.trivet.server.cli.options;
+
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What every command has: {@code --help}, {@code --version}, its output, and a way to reject its command line. */
+@Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class)
+public abstract class BaseCommand {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    protected CommandSpec spec;
+
+    /** Standard output. */
+    protected final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    /** Standard error. */
+    protected final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    /** Writes a line to standard output at once. */
+    protected final void print(String line) {
+        out().println(line);
+        out().flush();
+    }
+
+    /** To throw when the command line asks for something that cannot be. */
+    protected final ParameterException misuse(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}
