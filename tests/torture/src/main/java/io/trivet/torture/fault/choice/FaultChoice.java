@@ -11,12 +11,7 @@ import io.trivet.torture.fault.disk.Forgetting;
 import io.trivet.torture.fault.disk.OlderCopy;
 import io.trivet.torture.fault.disk.Replace;
 import io.trivet.torture.fault.disk.TwoDamaged;
-import io.trivet.torture.fault.network.BridgeLinks;
-import io.trivet.torture.fault.network.Flap;
-import io.trivet.torture.fault.network.OneWay;
-import io.trivet.torture.fault.network.PacketLoss;
-import io.trivet.torture.fault.network.Partition;
-import io.trivet.torture.fault.network.SlowLink;
+import io.trivet.torture.fault.network.LinkFault;
 import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.fault.process.ClockShift;
@@ -45,12 +40,12 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             Crash.KILL_ALL,
             Crash.POWER_LOSS,
             new Pause(),
-            new Partition(),
-            new OneWay(),
-            new BridgeLinks(),
-            new Flap(),
-            new PacketLoss(),
-            new SlowLink(),
+            LinkFault.PARTITION,
+            LinkFault.ONE_WAY,
+            LinkFault.BRIDGE,
+            LinkFault.FLAP,
+            LinkFault.LOSS,
+            LinkFault.SLOW_LINK,
             new Starvation(),
             new RollingRestart(),
             new Transfer(),
