@@ -1,15 +1,12 @@
 package io.trivet.simulation.engine;
 
+import io.trivet.testing.PlayedThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.AbstractExecutorService;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -17,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * A thread, or a pool of some. Each task runs a moment after the one before; now and then that is long, as on a busy machine. A pool may run
  * tasks out of order, as its threads overtake each other.
  */
-public final class SimulatedThread extends AbstractExecutorService implements ScheduledExecutorService {
+public final class SimulatedThread extends PlayedThread {
     private static final int QUICK_NANOS = 20_000;
     private static final int SLOW_NANOS = (int) Duration.ofMillis(5).toNanos();
     private static final int TASKS_TO_A_SLOW_ONE = 200;
@@ -27,7 +24,6 @@ public final class SimulatedThread extends AbstractExecutorService implements Sc
     private final int threads;
     private final List<Runnable> waiting = new ArrayList<>();
     private boolean isRunning;
-    private boolean isShutdown;
 
     SimulatedThread(SimulatedScheduler process, Random random, int threads) {
         this.process = process;
@@ -37,9 +33,7 @@ public final class SimulatedThread extends AbstractExecutorService implements Sc
 
     @Override
     public void execute(Runnable task) {
-        if (isShutdown) {
-            throw new RejectedExecutionException();
-        }
+        rejectAfterShutdown();
         waiting.add(task);
         if (!isRunning) {
             isRunning = true;
@@ -64,29 +58,14 @@ public final class SimulatedThread extends AbstractExecutorService implements Sc
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        if (isShutdown) {
-            throw new RejectedExecutionException();
-        }
+        rejectAfterShutdown();
         Scheduled scheduled = new Scheduled(task);
         process.after(unit.toNanos(delay), () -> {
-            if (!isShutdown) {
+            if (!isShutdown()) {
                 execute(scheduled);
             }
         });
         return scheduled;
-    }
-
-    @Override
-    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
-        return schedule(
-                () -> {
-                    task.run();
-                    if (!isShutdown) {
-                        scheduleWithFixedDelay(task, delay, delay, unit);
-                    }
-                },
-                first,
-                unit);
     }
 
     /** What the services schedule they neither cancel nor ask for its time. */
@@ -107,40 +86,15 @@ public final class SimulatedThread extends AbstractExecutorService implements Sc
     }
 
     @Override
-    public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long period, TimeUnit unit) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void shutdown() {
-        isShutdown = true;
-    }
-
-    @Override
     public List<Runnable> shutdownNow() {
-        isShutdown = true;
+        shutdown();
         List<Runnable> left = List.copyOf(waiting);
         waiting.clear();
         return left;
     }
 
     @Override
-    public boolean isShutdown() {
-        return isShutdown;
-    }
-
-    @Override
     public boolean isTerminated() {
-        return isShutdown && waiting.isEmpty();
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) {
-        return isTerminated();
+        return isShutdown() && waiting.isEmpty();
     }
 }
