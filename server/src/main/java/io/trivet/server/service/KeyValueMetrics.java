@@ -3,10 +3,8 @@ package io.trivet.server.service;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
-import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -78,7 +76,7 @@ final class KeyValueMetrics {
     }
 
     void failed(Throwable cause) {
-        Failure failure = Threads.unwrap(cause) instanceof FailureException e ? e.failure() : null;
+        Failure failure = Failure.of(cause);
         if (failure instanceof Failure.Unavailable unavailable) {
             Objects.requireNonNull(refused.get(unavailable.cause())).increment();
         } else if (failure instanceof Failure.Late) {

@@ -204,10 +204,8 @@ public final class StepwiseDeletion {
 
     private static boolean willPass(Throwable failure) {
         return FailureException.isForLackOfLeader(failure)
-                || (Threads.unwrap(failure) instanceof FailureException e
-                        && (e.failure() instanceof Failure.Unknown
-                                || (e.failure() instanceof Failure.Unavailable unavailable
-                                        && unavailable.cause() == Failure.Cause.OVERLOADED)));
+                || Failure.of(failure) instanceof Failure.Unknown
+                || Failure.causeOf(failure) == Failure.Cause.OVERLOADED;
     }
 
     /** Whatever the failure says, some records may be deleted. The client may have left, so the log says it too. */

@@ -5,7 +5,6 @@ import io.trivet.etcd.WatchCancelRequest;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.access.Services;
@@ -255,9 +254,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     }
 
     private static Failure.@Nullable Compacted compacted(Throwable failure) {
-        return Threads.unwrap(failure) instanceof FailureException e && e.failure() instanceof Failure.Compacted past
-                ? past
-                : null;
+        return Failure.of(failure) instanceof Failure.Compacted past ? past : null;
     }
 
     private void cancel(WatchCancelRequest asked) {

@@ -100,7 +100,7 @@ public final class ErrorAnswers {
 
     /** Whether a request has failed like this. */
     public static boolean is(Class<? extends Failure> kind, Throwable failure) {
-        return Threads.unwrap(failure) instanceof FailureException e && kind.isInstance(e.failure());
+        return kind.isInstance(Failure.of(failure));
     }
 
     /** Whether a request was refused because of its token. */

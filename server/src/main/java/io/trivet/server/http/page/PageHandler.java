@@ -6,9 +6,6 @@ import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -91,12 +88,9 @@ public final class PageHandler {
     private PageHandler() {}
 
     private static Response load(String file) {
-        try (InputStream in = Objects.requireNonNull(PageHandler.class.getResourceAsStream(PATH + file), file)) {
-            String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)), file);
-            return new Response(200, HEADERS, type, in.readAllBytes());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)), file);
+        return new Response(
+                200, HEADERS, type, Response.ofResource(PATH + file, type).body());
     }
 
     public static CompletableFuture<Response> index(Request request) {
