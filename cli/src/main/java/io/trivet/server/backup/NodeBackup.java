@@ -24,12 +24,8 @@ public final class NodeBackup implements Source {
     /**
      * @param client of this node alone
      * @param patience how long the node may send nothing
+     * @param stale unless null the node needs no quorum, and this learns how old its data may be
      */
-    public NodeBackup(URI node, TrivetClient client, Duration patience) {
-        this(node, client, patience, null);
-    }
-
-    /** @param stale unless null the node needs no quorum, and this learns how old its data may be */
     public NodeBackup(URI node, TrivetClient client, Duration patience, @Nullable Consumer<Optional<Duration>> stale) {
         this.stale = stale;
         this.node = node;

@@ -57,14 +57,14 @@ class NodeBackupTest {
                 throw full;
             }
         };
-        Source backup = new NodeBackup(node, client, Duration.ofSeconds(10));
+        Source backup = new NodeBackup(node, client, Duration.ofSeconds(10), null);
         assertSame(full, assertThrows(IOException.class, () -> backup.writeTo(disk)));
     }
 
     @Test
     void when_theNodeRefuses_then_itSaysWhy() {
         answer(429, "application/problem+json", "{\"code\":\"backup_running\",\"detail\":\"it makes one already\"}");
-        Source backup = new NodeBackup(node, client, Duration.ofSeconds(10));
+        Source backup = new NodeBackup(node, client, Duration.ofSeconds(10), null);
         BackupException refused =
                 assertThrows(BackupException.class, () -> backup.writeTo(new ByteArrayOutputStream()));
         assertEquals(node + " gives no backup: it makes one already", refused.getMessage());

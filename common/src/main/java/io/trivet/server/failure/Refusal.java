@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A node must not start or go on, or a command must not use its data directory. The message is all that the operator sees. */
 public final class Refusal extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     /** All reasons, by the phase of the start that first finds them. A service manager restarts a node after codes 5 and 6. */
     public enum Reason {
         // 1. Local

@@ -320,8 +320,6 @@ final class FrameConnection {
     }
 
     private static final class ProtocolException extends Exception {
-        private static final long serialVersionUID = 1;
-
         ProtocolException(String message) {
             super(message);
         }

@@ -2,8 +2,6 @@ package io.trivet.server.transport;
 
 /** A message was certainly not sent. */
 public final class UnsentException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     UnsentException(String message) {
         super(message, null, false, false);
     }

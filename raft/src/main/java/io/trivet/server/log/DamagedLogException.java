@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** The files of a log are not what was written, and no crash explains that. */
 public final class DamagedLogException extends IOException {
-    private static final long serialVersionUID = 1;
-
     DamagedLogException(String message) {
         super(message);
     }

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A file of etcd is cut or damaged, or has what no store takes. The message continues a sentence that begins with its name. */
 public final class EtcdFileException extends IOException {
-    private static final long serialVersionUID = 1;
-
     EtcdFileException(String message) {
         super(message);
     }

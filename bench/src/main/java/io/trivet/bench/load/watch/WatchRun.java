@@ -54,8 +54,6 @@ final class WatchRun implements AutoCloseable {
 
     /** A watcher missed a change, or heard of one twice or too late. */
     static final class WrongEventException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         WrongEventException(String message) {
             super(message);
         }

@@ -2,8 +2,6 @@ package io.trivet.server.cli.migrate;
 
 /** A call to etcd or to the cluster has failed. The message is a sentence for the operator. */
 final class CallException extends Exception {
-    private static final long serialVersionUID = 1;
-
     /** What helps. */
     enum Kind {
         /** To try again. */

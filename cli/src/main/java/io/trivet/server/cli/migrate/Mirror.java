@@ -46,8 +46,6 @@ final class Mirror implements AutoCloseable {
 
     /** Another command has finished or aborted the migration. */
     static final class EndedException extends Exception {
-        private static final long serialVersionUID = 1;
-
         /** The revision; 0 after an abort. */
         final long finishedAt;
 

@@ -15,10 +15,6 @@ final class Tally {
     /** The cluster does not take them. */
     long refused;
 
-    long total() {
-        return added + changed + same + kept + leftOut + refused;
-    }
-
     /** For people. */
     @Override
     public String toString() {

@@ -18,8 +18,6 @@ public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder
 
     /** A node has understood a request, and refused it. */
     public static final class RefusedException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         RefusedException(String message) {
             super(message, null, false, false);
         }

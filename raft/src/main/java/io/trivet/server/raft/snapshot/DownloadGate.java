@@ -23,8 +23,6 @@ final class DownloadGate {
 
     /** The download does not fit. */
     static final class NoSpaceException extends IOException {
-        private static final long serialVersionUID = 1;
-
         NoSpaceException(String shortage) {
             super(shortage);
         }

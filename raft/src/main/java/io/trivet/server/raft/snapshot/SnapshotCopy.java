@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotCopy {
     /** The copy may continue with another offer. */
     public static final class BrokenOffException extends Exception {
-        private static final long serialVersionUID = 1;
-
         BrokenOffException(Exception cause) {
             super(cause);
         }

@@ -61,11 +61,6 @@ public final class Cluster {
         return members.size();
     }
 
-    /** The node that runs as this member; null while none does. */
-    public @Nullable SimulatedNode node(int id) {
-        return nodes.get(id);
-    }
-
     /** The node that runs as this member. */
     public SimulatedNode running(int id) {
         return Objects.requireNonNull(nodes.get(id));

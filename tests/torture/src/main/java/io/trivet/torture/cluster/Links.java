@@ -30,11 +30,6 @@ public final class Links {
         this.nodes = nodes;
     }
 
-    /** Drops every packet from one node to another, but none on the way back. */
-    public Loss cut(NodeProcess from, NodeProcess to) {
-        return lose(List.of(new Link(from, to)), 100);
-    }
-
     /** Drops every packet from some nodes to others, but none on the way back. */
     public Loss cut(Collection<NodeProcess> from, Collection<NodeProcess> to) {
         return lose(between(from, to), 100);
@@ -53,11 +48,6 @@ public final class Links {
     /** Drops every packet from and to a node. */
     public Loss isolate(NodeProcess node) {
         return lose(around(node), 100);
-    }
-
-    /** Drops a share of the packets from one node to another, chosen at random. */
-    public Loss lossy(NodeProcess from, NodeProcess to, int percent) {
-        return lose(List.of(new Link(from, to)), percent);
     }
 
     /** Drops a share of the packets from and to a node, chosen at random. */

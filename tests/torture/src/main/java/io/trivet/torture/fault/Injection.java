@@ -59,8 +59,6 @@ public final class Injection {
     /** There is nothing to break at this moment. */
     public static final class Skipped extends RuntimeException {
 
-        private static final long serialVersionUID = 1;
-
         public Skipped(String reason) {
             super(reason);
         }

@@ -29,8 +29,6 @@ public final class HistoryFile {
 
     /** A line is not an operation, which the message names; or the file is not text. */
     public static final class FormatException extends IOException {
-        private static final long serialVersionUID = 1L;
-
         FormatException(String message) {
             super(message);
         }

@@ -41,8 +41,6 @@ final class Search {
 
     /** The search has reached its limit. */
     static final class TooLongException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         TooLongException(int configurations) {
             super("not decided after " + configurations + " configurations");
         }
