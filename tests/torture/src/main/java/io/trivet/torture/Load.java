@@ -83,6 +83,7 @@ final class Load implements AutoCloseable {
     private final List<KvClient> nodes;
     private final Compactor compactor;
     private volatile boolean paused;
+    private volatile boolean slowed;
     private volatile boolean stopped;
     private volatile boolean written;
 
@@ -156,6 +157,16 @@ final class Load implements AutoCloseable {
         paused = pause;
     }
 
+    /** Runs a step during which each client pauses between its calls, which leaves the processors to the JVMs that start. */
+    void slowDuring(Runnable step) {
+        slowed = true;
+        try {
+            step.run();
+        } finally {
+            slowed = false;
+        }
+    }
+
     /** Whether they all have finished their last call before the pause. */
     boolean hasPaused() {
         return waiting.get() == clients.size() - nodes.size();
@@ -169,13 +180,15 @@ final class Load implements AutoCloseable {
                 Poll.pause(PAUSE);
             }
             waiting.decrementAndGet();
+        } else if (slowed) {
+            Poll.pause(PAUSE);
         }
         return stopped;
     }
 
     /** Slows a client down during a pause, which leaves the processors to the nodes that restart. */
     private boolean awaitTurnToRead() {
-        if (paused) {
+        if (paused || slowed) {
             Poll.pause(PAUSE);
         }
         return stopped;

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 
 /** One run: starts a cluster, puts load on it and breaks it, reads everything back, and checks all answers. */
 final class TortureRun {
@@ -94,8 +95,7 @@ final class TortureRun {
     TortureResult run() throws IOException, InterruptedException {
         Files.createDirectories(options.report());
         out.println(options.command());
-        FaultChoice named = FaultChoice.named(options.faults);
-        FaultChoice faults = options.holdLevel ? named.atAHeldLevel() : named;
+        FaultChoice faults = choice();
         faults.notRun().forEach((kind, why) -> out.println("  not run: " + kind + ", " + why));
         FaultPlan plan = FaultPlan.of(options.seed, faults.possible(), options.length, options.nodes, options.atOnce);
         out.println(plan);
@@ -117,6 +117,11 @@ final class TortureRun {
         }
         out.println(result.holds() ? "every check holds" : "VIOLATION; repeat it with " + options.command());
         return result;
+    }
+
+    private FaultChoice choice() {
+        FaultChoice named = FaultChoice.named(options.faults);
+        return options.holdLevel ? named.atAHeldLevel() : named;
     }
 
     private void observe(LocalCluster cluster) {
@@ -164,7 +169,7 @@ final class TortureRun {
                         START,
                         () -> history.acknowledged() >= FIRST_WRITES
                                 && load.compactor().compactions() > 0);
-                first.play(cluster, pauses);
+                load.slowDuring(() -> first.play(cluster, pauses));
                 notes.add("the " + first.name() + " was over after "
                         + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
             }));
@@ -230,6 +235,12 @@ final class TortureRun {
             progress(System.nanoTime() - start, leaders, faults);
         }
         faults.await();
+        boolean areNamed = options.faults.size() < FaultChoice.KNOWN.size();
+        if (options.everything || areNamed) {
+            attempt(
+                    "every node is ready between the faults",
+                    () -> load.slowDuring(() -> faults.strikeMissing(choice().possible(), new Random(options.seed))));
+        }
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
         Aftermath aftermath = new Aftermath(cluster, history, options.clients);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.choice.FaultChoice;
 import io.trivet.torture.workload.Seed;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(1) // takes long: begun last, it would run alone in the end
 class TortureIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(20);
+    private static final Duration LIMIT = Duration.ofMinutes(30);
     private static final Pattern MANY_TRANSACTIONS = Pattern.compile("[0-9,]{2,} transactions");
 
     /** With faults that every machine permits; by this seed they hit the leader. */
@@ -59,11 +60,11 @@ class TortureIT {
         tortureWithEverything("--upgrade-from", Release.V0_5.build().folder().toString(), "--hold-level");
     }
 
-    /** With an observer behind a lossy line, besides three that vote. */
+    /** With an observer behind a lossy line, besides three that vote. Faults for which the plan has no time follow it. */
     @Test
     @Tag("release:torture")
     void when_anyFaultStrikes_then_everyCheckHolds() throws Exception {
-        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "240", "--everything")
+        Path history = torture(Seed.ofCommit("TortureIT"), "--seconds", "60", "--everything")
                 .resolve("history.jsonl");
         Tool checked = Tool.project(LIMIT, "bin/torture", "check", history.toString());
         assertEquals(0, checked.exitCode(), checked.output() + checked.messages());
@@ -78,22 +79,16 @@ class TortureIT {
         torture(Seed.announce("TortureIT", 6), "--seconds", "18", "--faults", "clock-days,http2-clients");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"older-copy", "bitflip-lead", "bad-disk", "two-damaged", "forgetting"})
+    /** Alone and under full load: only then does the other node fall behind so far that it needs the corrupt leader's snapshot. */
+    @Test
     @Tag("release:disks")
-    void when_aNodeForgetsOrADamagedOneLeads_then_everyCheckHolds(String fault) throws Exception {
-        Path report = torture(Seed.announce("TortureIT", 1), "--seconds", "23", "--faults", fault);
-
-        assertTrue(
-                Files.readString(report.resolve("report.html"))
-                        .matches(
-                                "(?s).*(it has exited|has replaced its data|has repaired itself|has logged no repair).*"),
-                "the fault did not strike");
+    void when_aCorruptNodeLeads_then_everyCheckHolds() throws Exception {
+        torture(Seed.announce("TortureIT", 1), "--seconds", "23", "--faults", "bitflip-lead");
     }
 
     private static void tortureWithEverything(String... prelude) throws IOException {
         List<String> options = new ArrayList<>(List.of(prelude));
-        options.addAll(List.of("--seconds", "12", "--faults", "kill,kill-all,transfer,members"));
+        options.addAll(List.of("--seconds", "8", "--faults", "kill,kill-all,transfer,members"));
         torture(Seed.ofCommit("TortureIT"), options.toArray(String[]::new));
     }
 
@@ -107,10 +102,23 @@ class TortureIT {
         System.out.println(run.output());
         assertEquals(0, run.exitCode(), run.messages());
         assertTrue(Files.readString(report.resolve("report.html")).contains("every check holds"));
+        assertEquals(List.of(), missingFaults(command, run.output()), "faults that did not strike");
         assertTrue(MANY_TRANSACTIONS.matcher(run.output()).find(), "there were hardly any transactions");
 
         List<String> lines = Files.readAllLines(report.resolve("history.jsonl"));
         assertTrue(lines.size() > 300, "only " + lines.size() + " operations"); // a busy machine does few
         return report;
+    }
+
+    /** The faults that were asked for, and that the table at the end does not count. It counts none that was skipped. */
+    private static List<String> missingFaults(List<String> command, String output) {
+        int option = command.indexOf("--faults");
+        FaultChoice asked = option < 0
+                ? FaultChoice.all()
+                : FaultChoice.named(List.of(command.get(option + 1).split(",", -1)));
+        return asked.possible().stream()
+                .map(Fault::name)
+                .filter(name -> output.lines().noneMatch(line -> line.matches(name + " +[1-9][0-9,]*")))
+                .toList();
     }
 }

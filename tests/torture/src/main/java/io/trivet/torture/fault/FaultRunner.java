@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ public final class FaultRunner implements AutoCloseable {
 
     private static final Duration WATCH = Duration.ofMillis(50);
     private static final Duration LAST_STRIKE = Duration.ofMinutes(2);
+    private static final int ATTEMPTS = 3;
 
     private final LocalCluster cluster;
     private final Clients clients;
@@ -135,6 +137,24 @@ public final class FaultRunner implements AutoCloseable {
             injection.release();
             events.add(injection.event(begin, System.nanoTime()));
         }
+    }
+
+    /** Causes each of these faults that has not struck yet, one at a time, and whenever all nodes are ready. */
+    public void strikeMissing(List<Fault> kinds, Random random) {
+        for (Fault kind : kinds) {
+            List<Variant> variants = kind.variants().stream()
+                    .filter(variant -> variant.target().fits(cluster.nodes().size()))
+                    .toList();
+            for (int i = 0; i < ATTEMPTS && !variants.isEmpty() && !hasStruck(kind); i++) {
+                cluster.awaitReady(LAST_STRIKE);
+                Variant variant = variants.get(random.nextInt(variants.size()));
+                strike(new FaultPlan.Planned(Duration.ZERO, variant.shortest(), kind, variant, random.nextLong()));
+            }
+        }
+    }
+
+    private boolean hasStruck(Fault kind) {
+        return events.stream().anyMatch(event -> event.kind().equals(kind.name()) && !event.skipped());
     }
 
     private void watch() {
