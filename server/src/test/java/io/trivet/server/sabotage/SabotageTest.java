@@ -36,7 +36,7 @@ class SabotageTest {
                 Stream.of(Sabotage.values())
                         .map(sabotage ->
                                 sabotage.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                        .filter(name -> !tests.contains('"' + name))
+                        .filter(name -> !tests.contains('"' + name) && !tests.contains(' ' + name + ';'))
                         .toList());
     }
 }

@@ -28,22 +28,23 @@ class SabotageIT {
 
     @ParameterizedTest
     @Tag("release:sabotage-restart")
-    @CsvSource({"lost-entry, kill, 6", "applied-twice, restart, 25"})
-    void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(String sabotage, String faults, int seconds) {
-        assertFound(sabotage, 1, seconds, "", faults);
+    @CsvSource({"lost-entry, kill, 6, linearizable", "applied-twice, restart, 13, no node reports damage"})
+    void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(
+            String sabotage, String faults, int seconds, String check) {
+        assertFound(sabotage, 1, seconds, check, faults);
     }
 
     @Test
     @Tag("release:sabotage-disk")
     void when_theDiskLacksWrites_then_tortureFindsAViolation() {
-        assertFound("unsynced-log", 1, 10, "", "power-loss");
+        assertFound("unsynced-log", 1, 10, "linearizable", "power-loss");
     }
 
     /** It shows only if a quorum writes while a node is away. With two faults at once, a busy machine seldom has one. */
     @Test
     @Tag("release:sabotage-disk")
     void when_aSnapshotLacksWrites_then_tortureFindsAViolation() {
-        assertFound("snapshot-misses-writes", 1, 20, "", "snapshot", "--at-once", "1");
+        assertFound("snapshot-misses-writes", 1, 20, "no node reports damage", "snapshot", "--at-once", "1");
     }
 
     @ParameterizedTest
@@ -65,7 +66,7 @@ class SabotageIT {
     @Test
     @Tag("release:sabotage-pause")
     void when_aWriteIsForwardedTwice_then_tortureFindsAViolation() {
-        assertFound("forwards-twice", 2759, 12, "", "pause", "--at-once", "1");
+        assertFound("forwards-twice", 2759, 12, "linearizable", "pause", "--at-once", "1");
     }
 
     @ParameterizedTest
@@ -82,7 +83,11 @@ class SabotageIT {
         assertFound(sabotage, 1, seconds, check, "none", "--nodes", String.valueOf(nodes));
     }
 
-    /** A busy machine makes few calls in a run of some seconds, so that a longer one may be needed. */
+    /**
+     * A busy machine makes few calls in a run of some seconds, so that a longer one may be needed.
+     *
+     * @param check how the name of the check begins that must report violations; others may do so too
+     */
     private static void assertFound(
             String sabotage, long seed, int seconds, String check, String faults, String... options) {
         if (!faults.equals("none")) {

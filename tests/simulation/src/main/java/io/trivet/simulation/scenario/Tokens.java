@@ -3,6 +3,7 @@ package io.trivet.simulation.scenario;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
+import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -13,7 +14,6 @@ import io.trivet.torture.multikey.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,16 +39,13 @@ public final class Tokens implements Scenario {
         return run.untilAnswered(
                 "version of " + id,
                 node,
-                at -> at.keys()
-                        .whenFresh(
-                                ReadOptions.linearizable(TIMEOUT),
-                                at.client(),
-                                at.client(),
-                                () -> new TokenVersion(
-                                        id,
-                                        Objects.requireNonNull(
-                                                        at.store().tokens().get(id))
-                                                .version())));
+                at -> at.keys().whenFresh(ReadOptions.linearizable(TIMEOUT), at.client(), at.client(), () -> {
+                    Token token = at.store().tokens().get(id);
+                    if (token == null) {
+                        throw new IllegalStateException("a linearizable read misses a token that was made");
+                    }
+                    return new TokenVersion(id, token.version());
+                }));
     }
 
     private static CompletableFuture<Void> write(Run run, int node, TokenVersion token, boolean isAllowed) {

@@ -1,39 +1,56 @@
 package io.trivet.simulation.it;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.torture.cluster.Tool;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation notices services that are wrong. */
 @Tag("release:sabotage-simulation")
 class SabotageIT {
     private static final int VIOLATION = 1;
+    private static final int FAILING_RUNS = 5;
+    private static final Pattern FAILED_SEED = Pattern.compile("fails; --seed ([0-9]+) plays it again");
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "any-token",
-                "departed-holders",
-                "extended-leases",
-                "fast-clock",
-                "forgetful-nodes",
-                "forgotten-outcomes",
-                "list-mixes-revisions",
-                "lost-events",
-                "old-leader-reads",
-                "reads-without-barrier",
-                "sent-twice",
-                "transaction-in-halves",
-                "unknown-as-not-applied",
-                "unrenewed-leases"
-            })
-    void when_theServicesAreSabotaged_then_aRunFails(String sabotage) {
-        Tool simulation = Tool.project(LIMIT, "tests/torture/sabotage", "--simulate", sabotage, "--from", "1");
-        assertEquals(VIOLATION, simulation.exitCode(), simulation::toString);
+    @Execution(ExecutionMode.CONCURRENT) // a simulation has one thread
+    @CsvSource(delimiter = ';', textBlock = """
+            any-token;              succeeded under lock/.* had lost
+            departed-holders;       a lock stays held whose client has left
+            extended-leases;        was still there .* after its time
+            fast-clock;             gone too early
+            forgetful-nodes;        older than the revision .* that was asked for
+            forgotten-outcomes;     was answered .*, and again
+            list-mixes-revisions;   a list is wrong
+            lost-events;            was not told of revision
+            old-leader-reads;       a linearizable read misses|does not reflect what was answered before
+            reads-without-barrier;  does not reflect what was answered before
+            sent-twice;             nobody has written .* as told
+            transaction-in-halves;  told revision .*, but it was
+            unknown-as-not-applied; nobody has written .* as told
+            unrenewed-leases;       a lease of .* after a leader began
+            """)
+    void when_theServicesAreSabotaged_then_theCheckForItFindsIt(String sabotage, String violation) {
+        Pattern wanted = Pattern.compile(violation);
+        StringBuilder found = new StringBuilder();
+        long from = 1;
+        // The simulation stops at the first run that fails, where another check may have been quicker.
+        for (int i = 0; i < FAILING_RUNS && !wanted.matcher(found).find(); i++) {
+            Tool simulation = Tool.project(
+                    LIMIT, "tests/torture/sabotage", "--simulate", sabotage, "--from", Long.toString(from));
+            Matcher failed = FAILED_SEED.matcher(simulation.output());
+            assertTrue(simulation.exitCode() == VIOLATION && failed.find(), simulation::toString);
+            from = Long.parseLong(failed.group(1)) + 1;
+            found.append(simulation.output());
+        }
+        assertTrue(wanted.matcher(found).find(), () -> "only other checks have failed:\n" + found);
     }
 }
