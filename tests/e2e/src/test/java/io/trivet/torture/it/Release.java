@@ -21,9 +21,20 @@ enum Release {
 
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
-    private static final Map<String, String> ENVIRONMENT = Map.of("TRIVET_BUILD", "", "MAVEN_OPTS", Clusters.QUICK_JVM);
+    /** Only a node's JARs. Tests and checks would double the time, and a class archive costs more than it saves in five starts. */
+    private static final String BUILD = """
+            mkdir -p "$FOLDER"
+            git archive "$COMMIT" -- . ':(top,exclude)*/src/test' | tar -x -C "$FOLDER"
+            cd "$FOLDER"
+            module=server
+            [ ! -d cli ] || module=cli
+            mvn --batch-mode --quiet -pl $module -am -P-static-analysis -DskipTests -Dexec.skip \\
+              -Denforcer.skip -Dforbiddenapis.skip -Dspotless.check.skip package
+            touch .built
+            """;
 
-    private static final String BUILT = ".built";
+    private static final String MAVEN_OPTIONS =
+            Clusters.QUICK_JVM + " -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
     private final String commit;
     private final int level;
@@ -42,24 +53,19 @@ enum Release {
     ProjectRoot build() {
         Path folder = Path.of("target", "release-" + commit).toAbsolutePath();
         assumeTrue(
-                bash("git cat-file -e '" + commit + "^{commit}'").exitCode() == 0,
+                bash("git cat-file -e $COMMIT^{commit}", folder).exitCode() == 0,
                 "skipped: the repository's history, which has the release to upgrade from, is not here");
         synchronized (this) { // test classes that run at the same time may need the same release
-            if (!Files.exists(folder.resolve(BUILT))) {
-                // Tests and checks of the code would double the time. The training run costs more than it saves in five
-                // starts.
-                bash("mkdir -p '" + folder + "' && git archive " + commit
-                                + " -- . ':(top,exclude)*/src/test' | tar -x -C '"
-                                + folder + "' && cd '" + folder
-                                + "' && printf '%s\\n' -P-static-analysis -Dexec.skip > .mvn/maven.config"
-                                + " && bin/trivet --version && touch " + BUILT)
-                        .checked();
+            if (!Files.exists(folder.resolve(".built"))) {
+                bash(BUILD, folder).checked();
             }
         }
         return new ProjectRoot(folder);
     }
 
-    private static Tool bash(String command) {
-        return Tool.run(LIMIT, ENVIRONMENT, List.of("bash", "-o", "pipefail", "-c", command));
+    private Tool bash(String command, Path folder) {
+        Map<String, String> variables =
+                Map.of("COMMIT", commit, "FOLDER", folder.toString(), "MAVEN_OPTS", MAVEN_OPTIONS);
+        return Tool.run(LIMIT, variables, List.of("bash", "-e", "-o", "pipefail", "-c", command));
     }
 }
