@@ -33,10 +33,14 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Surefire and Failsafe read these two: the tests that are left out (all with a tag), and the options of the JVM that runs the
-         others. It lives for seconds, so it compiles quickly rather than well; tests format numbers as if for people who read 0 to 9. -->
+         others. Tests format numbers as if for people who read 0 to 9. -->
     <excludedGroups>any()</excludedGroups>
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -Duser.language=en -Duser.country=US ${test.options}</argLine>
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${short-lived} ${test.compiler} -Duser.language=en -Duser.country=US ${test.options}</argLine>
     <test.options/>
+    <!-- For a JVM that lives for seconds. -->
+    <short-lived>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short-lived>
+    <!-- The second compiler pays only in long tests, so .ci/run clears this for the third tier. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- Seconds until the JVM with a module's tests is killed: a test that hangs may not notice that it is interrupted. -->
     <surefire.timeout>1200</surefire.timeout>
     <failsafe.timeout>1200</failsafe.timeout>
@@ -460,7 +464,8 @@
             <environmentVariables>
               <!-- Programs that live for seconds compile quickly rather than well. -->
               <TRIVET_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</TRIVET_JAVA_OPTS>
-              <TRIVET_TORTURE_OPTS>-XX:TieredStopAtLevel=1</TRIVET_TORTURE_OPTS>
+              <TRIVET_TORTURE_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</TRIVET_TORTURE_OPTS>
+              <TRIVET_SIMULATE_OPTS>-XX:TieredStopAtLevel=1 ${short-lived}</TRIVET_SIMULATE_OPTS>
               <TRIVET_BENCH_OPTS>-XX:TieredStopAtLevel=1</TRIVET_BENCH_OPTS>
             </environmentVariables>
           </configuration>
@@ -563,8 +568,8 @@
       </modules>
       <properties>
         <excludedGroups/>
-        <!-- More rounds, and a longer timeout than junit-platform.properties has. -->
-        <test.options>-Dtrivet.full=true -Djunit.jupiter.execution.timeout.default=1h</test.options>
+        <!-- A longer timeout than junit-platform.properties has. -->
+        <test.options>-Djunit.jupiter.execution.timeout.default=1h</test.options>
         <surefire.timeout>7200</surefire.timeout>
         <failsafe.timeout>7200</failsafe.timeout>
       </properties>

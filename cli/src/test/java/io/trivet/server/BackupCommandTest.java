@@ -165,6 +165,7 @@ class BackupCommandTest {
     }
 
     @Test
+    @Tag("gate")
     void when_backupsAreKeptInAFolder_then_theNewestAreLeftAndCanBeRestored() throws Exception {
         Path backups = folder.resolve("backups");
         try (TestNode node = new TestNode(folder.resolve("node"))) {
@@ -198,7 +199,7 @@ class BackupCommandTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:commands")
     void when_aNodeStartsWithoutItsDisk_then_theLastBackupOfItsDataStays() throws Exception {
         Path backups = folder.resolve("backups");
         try (TestNode node = new TestNode(folder.resolve("mounted"))) {
@@ -559,7 +560,7 @@ class BackupCommandTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:commands")
     void when_aNodeHasNotCaughtUpSinceItsStart_then_itGivesNoSnapshotForEtcd() throws Exception {
         String snapshot = "/v3/maintenance/snapshot";
         try (TestCluster cluster = new TestCluster(folder)) {

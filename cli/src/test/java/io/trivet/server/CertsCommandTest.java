@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class CertsCommandTest {
     }
 
     @Test
+    @Tag("gate")
     void when_certificatesAreMade_then_nodeAndToolsTalkWithThem() throws Exception {
         Path members = Files.writeString(
                 folder.resolve("members.yaml"), "members: [{id: solo, raft: \"127.0.0.1:1\", http: \"127.0.0.1:2\"}]");

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ class DebugCommandTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aNodeIsInTrouble_then_oneFileHasWhatHelps_andNothingThatUsersStored() throws Exception {
         Path token = Files.writeString(folder.resolve("token"), ROOT);
         Path log = Files.writeString(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class LocaleTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @ValueSource(strings = {"ar-EG", "tr-TR"})
     void when_theLocaleChanges_then_whatWasWrittenIsThere(String tag) throws Exception {
         Locale.setDefault(Locale.forLanguageTag(tag));

@@ -252,7 +252,7 @@ class MemberCommandTest {
 
     /** Docker Compose makes host names with an underscore. */
     @Test
-    @Tag("gate")
+    @Tag("release:commands")
     void when_proxiesAreSetAndTheHostHasAnUnderscore_then_theNodeIsAskedItself(@TempDir Path folder) throws Exception {
         String node = node(Map.of("GET", new Answer(200, WITH_NODE2)));
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 trivet_node1\n");

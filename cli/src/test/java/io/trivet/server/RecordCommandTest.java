@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.statemachine.command.Level;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -45,6 +46,7 @@ class RecordCommandTest {
     static void start() throws Exception {
         node = new TestNode(folder.resolve("node"));
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
     }
 
     @AfterAll

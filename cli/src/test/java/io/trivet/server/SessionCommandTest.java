@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.statemachine.command.Level;
 import io.trivet.testing.JavaProcess;
 import io.trivet.testing.Poll;
 import java.io.ByteArrayInputStream;
@@ -50,6 +51,7 @@ class SessionCommandTest {
     static void start() throws Exception {
         node = new TestNode(shared.resolve("node"));
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
     }
 
     @AfterAll
@@ -171,6 +173,7 @@ class SessionCommandTest {
 
     /** In a process of its own, whose standard error the shell writes to. */
     @Test
+    @Tag("gate")
     void when_theProgramIsMissing_then_theShellSaysSo() throws Exception {
         Process lock = JavaProcess.of(
                         Main.class,

@@ -11,6 +11,7 @@ import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.statemachine.command.Level;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -26,6 +27,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,7 @@ class TransferCommandTest {
     static void start() throws Exception {
         node = new TestNode(folder.resolve("node"));
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
         client = TrivetClient.builder(node.uri("").toString()).build();
     }
 
@@ -186,6 +189,7 @@ class TransferCommandTest {
     }
 
     @Test
+    @Tag("gate")
     void when_thereAreManyRecords_then_allAreWrittenInFewTransactionsAndOnlyThoseThatDifferAgain() {
         StringBuilder file = new StringBuilder();
         for (int i = 0; i < 2500; i++) {

@@ -73,6 +73,7 @@ class EtcdConnectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aClientCancelsEveryFourthCall_then_itsOthersAreAnswered() throws Exception {
         Set<Integer> answered = new HashSet<>();
         for (int round = 0; round < 20; round++) {
@@ -99,6 +100,7 @@ class EtcdConnectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aConnectionHasThousandsOfWatches_then_allHearOfAPut_andPutsGoOn() throws Exception {
         Set<Integer> waiting = new HashSet<>();
         for (int i = 0; i < 2_000; i++) {
@@ -120,6 +122,7 @@ class EtcdConnectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aClientHasTooManyCalls_then_furtherOnesAreRefused_andTheConnectionGoesOn() throws Exception {
         for (int i = 1; i <= ClientConnections.MAX_STREAMS; i++) {
             int call = client.begin(RawGrpc.WATCH);
@@ -292,6 +295,7 @@ class EtcdConnectionTest {
 
     /** What etcd's client 3.5.0 and others write there. */
     @ParameterizedTest
+    @Tag("gate")
     @NullSource
     @ValueSource(
             strings = {

@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -216,6 +217,7 @@ class EtcdGatewayTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aRangeIsTooLargeForOneRevision_then_itIsDeletedInSteps() throws Exception {
         String value = "x".repeat(1_500_000);
         for (int i = 0; i < 46; i++) {

@@ -17,6 +17,7 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.RangeStreamResponse;
 import io.trivet.server.RawGrpc.Received;
+import io.trivet.statemachine.command.Level;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ class EtcdLongRangeTest {
     static void start() throws Exception {
         node = new TestNode(folder, "limits.max_inflight_bytes=16MiB");
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
         write('a');
     }
 
@@ -93,6 +95,7 @@ class EtcdLongRangeTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aRangeIsLong_then_allFormsOfTheAnswerAreEqual() throws Exception {
         try (RawGrpc client = new RawGrpc(node.port())) {
             for (RangeRequest request : List.of(
@@ -142,6 +145,7 @@ class EtcdLongRangeTest {
     }
 
     @Test
+    @Tag("gate")
     void when_thePastIsForgottenWhileAnAnswerIsSent_then_itIsWholeAllTheSame() throws Exception {
         long before = write('a');
         try (RawGrpc slow = new RawGrpc(node.port());
@@ -194,7 +198,7 @@ class EtcdLongRangeTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:nodes")
     void when_hundredsOfClientsReadNothing_then_othersGetTheirAnswers_andSoDoTheyOnceTheyRead() throws Exception {
         try (RawGrpc quiet = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {

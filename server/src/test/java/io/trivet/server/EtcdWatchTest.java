@@ -18,6 +18,7 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchProgressRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
@@ -58,6 +59,7 @@ class EtcdWatchTest {
     static void start() throws Exception {
         node = new TestNode(folder);
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
     }
 
     @AfterAll
@@ -79,7 +81,7 @@ class EtcdWatchTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:nodes")
     void when_progressIsAskedFor_then_allUpToItWasToldBefore() throws Exception {
         create(prefix("progress/"));
         create(prefix("progress/1"));

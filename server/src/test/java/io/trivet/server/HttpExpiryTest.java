@@ -211,6 +211,7 @@ class HttpExpiryTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aLeaseHasManyRecords_then_allAreToldAndDeleted() throws Exception {
         String lease = grant("1h");
         for (int i = 0; i < 10; i++) {

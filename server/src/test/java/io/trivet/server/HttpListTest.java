@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.statemachine.command.Level;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +39,7 @@ class HttpListTest {
     static void start() throws Exception {
         node = new TestNode(folder, "retention.interval=100ms", "retention.min_age=0ms", "retention.revisions=200");
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
     }
 
     @AfterAll
@@ -169,6 +172,7 @@ class HttpListTest {
     }
 
     @Test
+    @Tag("gate")
     void when_linesAreAskedFor_then_aRecordIsALineAndTheLastSaysSo() throws Exception {
         for (int first = 1_000; first < 2_200; first += 600) {
             String puts = IntStream.range(first, first + 600)
@@ -205,6 +209,7 @@ class HttpListTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theRevisionIsForgotten_then_anotherCursorGoesOnWithTodaysData() throws Exception {
         for (int i = 1; i <= 4; i++) {
             put("k" + i, "v");

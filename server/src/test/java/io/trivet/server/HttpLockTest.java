@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,7 @@ class HttpLockTest {
     }
 
     @Test
+    @Tag("gate")
     void when_severalWait_then_theyGetItInTheirOrder() throws Exception {
         long ann = lock("{'ttl':'10m'}");
         var ben = sending("POST", "/v1/locks/$", "{'ttl':'30s','wait':'60s','value':'ben'}");
@@ -169,6 +171,7 @@ class HttpLockTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aClientThatWaitsIsGone_then_theNextHasTheLockSoon() throws Exception {
         long ann = lock("{'ttl':'10m'}");
         String body = "{\"ttl\":\"10m\",\"wait\":\"60s\"}";

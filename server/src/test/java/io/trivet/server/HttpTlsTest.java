@@ -85,6 +85,7 @@ class HttpTlsTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @EnumSource(Version.class)
     void when_clientSpeaksEitherVersion_then_valuesOfAnySizeArriveWhole(Version version) throws Exception {
         HttpClient client = client(TRUSTING, version);
@@ -111,6 +112,7 @@ class HttpTlsTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @EnumSource(Version.class)
     void when_etcdsClientAsksForTheMembers_then_theirAddressesHaveTls(Version version) throws Exception {
         HttpClient client = client(TRUSTING, version);
@@ -151,6 +153,7 @@ class HttpTlsTest {
 
     /** As with etcd, for programs such as the API server of Kubernetes that have a certificate and no token. */
     @ParameterizedTest
+    @Tag("gate")
     @EnumSource(Version.class)
     void when_clientHasNoToken_then_itsCertificateNamesIt(Version version) throws Exception {
         Path ca = clientAuthority();
@@ -176,6 +179,7 @@ class HttpTlsTest {
 
     /** A client may use one port for connections to several addresses of a node. */
     @Test
+    @Tag("gate")
     void when_anotherConnectionHasTheSamePort_then_eachHasItsOwnCertificate() throws Exception {
         Path ca = clientAuthority();
         SSLContext billing = certified("billing", ca);
@@ -247,6 +251,7 @@ class HttpTlsTest {
 
     /** More at once than any buffer holds: what was decrypted already causes no event of the socket. */
     @Test
+    @Tag("gate")
     void when_requestsArePipelined_then_eachIsAnswered() throws Exception {
         start(client(TRUSTING, Version.HTTP_2));
         String request = "GET /livez HTTP/1.1\r\nHost: x\r\n";

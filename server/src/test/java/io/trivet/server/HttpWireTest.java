@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,6 +278,7 @@ class HttpWireTest {
     }
 
     @Test
+    @Tag("gate")
     void when_limitIsTheLargest_then_aValueOfThatSizeIsKept(@TempDir Path other) throws Exception {
         try (TestNode large = new TestNode(other, "limits.max_value=16MiB", "limits.max_inflight_bytes=256MiB")) {
             large.awaitReady();
@@ -292,6 +294,7 @@ class HttpWireTest {
     }
 
     @Test
+    @Tag("gate")
     void when_clientsDoNotTakeTheirAnswers_then_memoryIsBoundedAndTheNodeServesOn(@TempDir Path other)
             throws Exception {
         try (TestNode large = new TestNode(other, "limits.max_value=16MiB", "limits.max_inflight_bytes=100MiB")) {
@@ -342,6 +345,7 @@ class HttpWireTest {
     }
 
     @Test
+    @Tag("gate")
     void when_tooLargeBodyIsExpected_then_itIsRefusedBeforeItIsSent() throws Exception {
         try (RawHttp http = new RawHttp(node.port())) {
             http.send(

@@ -58,6 +58,7 @@ class JavaClientClusterTest {
 
     /** Each write is sent again when its connection ends, through another node; it counts once. */
     @Test
+    @Tag("gate")
     void when_connectionsEndAllTheTime_then_eachWriteIsDoneOnce_andToldOnce() throws Exception {
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
         try (Relay relay = new Relay(ports);

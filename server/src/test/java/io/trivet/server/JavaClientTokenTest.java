@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class JavaClientTokenTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aTokenIsMade_then_itAllowsWhatWasSaid_untilItIsDeleted() throws Exception {
         try (TestNode node = new TestNode(folder, "auth.root_token=" + ROOT)) {
             node.awaitReady();
@@ -90,6 +92,7 @@ class JavaClientTokenTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aTokenMayReadAPrefix_then_itSeesThoseLocksAndTheHistory_butNotTheLoad() throws Exception {
         try (TestNode node = new TestNode(folder, "auth.root_token=" + ROOT)) {
             node.awaitReady();

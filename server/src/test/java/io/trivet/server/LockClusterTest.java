@@ -115,6 +115,7 @@ class LockClusterTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aNodeStops_then_whoWaitsThereKeepsItsPlaceThroughAnother() throws Exception {
         long first = lock(0, "first");
         String body = "{\"ttl\":\"60s\",\"wait\":\"20s\",\"value\":\"%s\"}";

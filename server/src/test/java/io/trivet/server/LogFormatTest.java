@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code conf/logback.xml} makes of the errors of JRaft. */
@@ -21,6 +22,7 @@ class LogFormatTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aThreadOfJRaftFails_then_allIsSaid() throws Exception {
         String line = line(new IllegalStateException("unforeseen"));
         assertTrue(

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -133,6 +134,7 @@ class LogLevelTest {
     }
 
     @Test
+    @Tag("gate")
     void when_allIsLogged_then_noValueAndNoTokenIs() throws Exception {
         String root = "root-token-that-is-not-logged";
         String value = "value-that-is-not-logged";

@@ -63,7 +63,7 @@ class LostWritesTest extends ChangingCluster {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:nodes")
     void when_onlyTheScrubHasSeenTheLastEntry_then_theOnlyNodeStaysDown() throws Exception {
         startAll("a");
         writeLast("a");

@@ -68,6 +68,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_memberIsAdded_then_itBecomesAVoter_and_canBeRemovedAgain() throws Exception {
         startAll("n1", "n2", "n3");
         put("n1", "k", "before");
@@ -225,6 +226,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_leaderIsRemoved_then_theOthersGoOn() throws Exception {
         startAll("n1", "n2", "n3");
         String leader = leader("n1");
@@ -266,6 +268,7 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    @Tag("gate")
     void when_voterComesBackEmpty_then_itIsRefused_and_canBeReplaced() throws Exception {
         startAll("n1", "n2", "n3");
         put("n1", "k", "v");

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class QuickClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aPutIsSentRightBehindAWatch_then_theWatchTellsIt() throws Exception {
         for (int node = 0; node < TestCluster.MEMBERS; node++) {
             try (RawGrpc client = new RawGrpc(cluster.port(node))) {
@@ -53,6 +55,7 @@ class QuickClientTest {
 
     /** The second watch waits until the first has begun. */
     @Test
+    @Tag("gate")
     void when_aPutIsSentRightBehindTwoWatches_then_theSecondTellsIt() throws Exception {
         for (int node = 0; node < TestCluster.MEMBERS; node++) {
             try (RawGrpc client = new RawGrpc(cluster.port(node))) {
@@ -102,6 +105,7 @@ class QuickClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aNodeHasAcknowledgedAPut_then_itsStaleReadsHaveIt() throws Exception {
         for (int node = 0; node < TestCluster.MEMBERS; node++) {
             try (RawGrpc client = new RawGrpc(cluster.port(node))) {

@@ -58,6 +58,7 @@ class QuietClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_bodiesNeverCome_then_theirMemoryComesBackWithTheAnswers() throws Exception {
         RawHttp2 client = connect();
         for (int stream = 1; stream < 64; stream += 2) {
@@ -84,6 +85,7 @@ class QuietClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theBodyStopsWithinAFrame_then_theRequestEndsAsSoonAsTheFrameDoes() throws Exception {
         RawHttp2 client = connect();
         client.get(1, "/v1/kv/none?wait=60s"); // keeps the connection open
@@ -144,6 +146,7 @@ class QuietClientTest {
     }
 
     @Test
+    @Tag("gate")
     void when_clientCancelsManyRequests_then_itsOthersGoOn() throws Exception {
         RawHttp2 client = connect();
         client.get("/v1/kv/none?wait=2s");

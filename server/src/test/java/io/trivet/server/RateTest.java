@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class RateTest {
     private Path folder;
 
     @Test
+    @Tag("gate")
     void when_anAddressAsksTooOften_then_itIsToldToWaitAndTheNodeCanStillBeWatched() throws Exception {
         try (TestNode node = new TestNode(folder, "limits.rate=2")) {
             node.awaitReady();

@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class RecordTextTest {
     private final StringBuilder found = new StringBuilder();
 
     @Test
+    @Tag("gate")
     void when_recordsAreHardToWrite_then_answersStayAsTheyAre(@TempDir Path folder) throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();

@@ -195,7 +195,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:nodes")
     void when_aFileOfTheSnapshotIsDamaged_then_theNodeFindsItAndCopiesAnother() throws Exception {
         start("raft.snapshot_log_entries=5");
         for (int i = 0; i < 9; i++) {

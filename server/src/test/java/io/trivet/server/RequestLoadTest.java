@@ -93,6 +93,7 @@ class RequestLoadTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aClientDoesNotSendItsBody_then_theLineNamesTheClient() throws Exception {
         try (TestNode impatient =
                 new TestNode(folder.resolve("impatient"), "http.slow_request=20ms", "http.request_body_timeout=1s")) {
@@ -153,6 +154,7 @@ class RequestLoadTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aPrefixHasManyRequests_then_itIsTheFirst() throws Exception {
         for (int i = 0; i < 300; i++) {
             node.send("GET", "/v1/kv/busy/one/" + i, null);

@@ -33,6 +33,7 @@ class RestartTest {
      * first read came before the log was replayed and found an old value.
      */
     @Test
+    @Tag("gate")
     void when_readComesRightAfterACrash_then_itSeesEveryAcknowledgedWrite() throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();
@@ -88,6 +89,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("gate")
     void when_nodeHasTakenSnapshots_then_restartKeepsEverything() throws Exception {
         try (TestNode node = new TestNode(folder, "raft.snapshot_log_entries=100")) {
             node.awaitReady();
@@ -108,6 +110,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("gate")
     void when_onlyOneKeyIsOverwritten_then_thePastIsCompacted() throws Exception {
         try (TestNode node =
                 new TestNode(folder, "retention.revisions=100", "retention.min_age=200ms", "retention.interval=50ms")) {
@@ -240,6 +243,7 @@ class RestartTest {
 
     /** A node whose store cannot be read ends itself; it neither guesses nor goes on with errors. */
     @Test
+    @Tag("gate")
     void when_storeIsDamaged_then_nodeEndsAndNeverServesOtherBytes() throws Exception {
         TestNode node = new TestNode(folder);
         node.awaitReady();
@@ -342,6 +346,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theOnlyNodeCannotOpenItsStore_then_itMakesItAnewFromItsLog() throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();

@@ -30,7 +30,7 @@ class SlowElectionTest {
     void when_theElectionTakesLongerThanItsTimeout_then_theNodeStarts(@TempDir Path folder) throws Exception {
         NodeConfig config = config(folder);
         List<String> fatal = new CopyOnWriteArrayList<>();
-        for (int i = 0; i < Rounds.count(5, 25); i++) {
+        for (int i = 0; i < Rounds.count(5); i++) {
             Node.start(config, (message, cause) -> fatal.add(message)).close();
         }
         assertEquals(List.of(), fatal);

@@ -49,6 +49,7 @@ class SnapshotCallTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @EnumSource
     void when_backupIsTaken_then_itIsWholeAndLeavesNothingBehind(HttpClient.Version version) throws Exception {
         HttpClient client = HttpClient.newBuilder().version(version).build();
@@ -80,6 +81,7 @@ class SnapshotCallTest {
     }
 
     @Test
+    @Tag("gate")
     void when_oneBackupIsUnderWay_then_theNextIs429AndWritesGoOn() throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();
@@ -171,6 +173,7 @@ class SnapshotCallTest {
     }
 
     @Test
+    @Tag("gate")
     void when_clientTakesNothing_then_itIsCutOff() throws Exception {
         try (TestNode node = new TestNode(folder)) {
             node.awaitReady();

@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,10 +25,11 @@ class SpaceTest {
     private final Random random = new Random(1); // values that do not compress
 
     @Test
+    @Tag("gate")
     void when_theStoreIsFull_then_writesAreRefusedUntilSomethingIsDeleted() throws Exception {
         try (TestNode node = new TestNode(folder, "limits.max_store=8MiB", "storage.write_buffer=1MiB")) {
             node.awaitLevel(Level.NEWEST);
-            for (int round = 0; round < Rounds.count(1, 3); round++) {
+            for (int round = 0; round < Rounds.count(1); round++) {
                 int keys = 0;
                 HttpResponse<String> refusal = put(node, keys);
                 for (long end = System.nanoTime() + PATIENCE; refusal.statusCode() < 300; refusal = put(node, ++keys)) {

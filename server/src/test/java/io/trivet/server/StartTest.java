@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that start together. */
 class StartTest {
     @Test
+    @Tag("gate")
     void when_noMemberRuns_then_theyElectALeaderAsSoonAsTheyStart(@TempDir Path folder) throws Exception {
         long began = System.nanoTime();
         try (TestCluster cluster = new TestCluster(folder, null, "raft.election_timeout=60s")) {
@@ -26,6 +28,7 @@ class StartTest {
 
     /** Clients of gRPC take a node that has sent its settings for one that serves, and do not repeat writes that it refuses. */
     @Test
+    @Tag("gate")
     void when_aNodeStartsWithoutTheOthers_then_itSpeaksHttp2OnlyToThoseWhoDoNotWait(@TempDir Path folder)
             throws Exception {
         try (TestCluster cluster = new TestCluster(folder, null, "http.io_threads=1")) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ class TokenClusterTest {
     private Path folder;
 
     @Test
+    @Tag("gate")
     void when_tokenIsMadeAndRevoked_then_everyNodeGoesByIt() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, ROOT)) {
             for (int i = 0; i < ROUNDS; i++) {

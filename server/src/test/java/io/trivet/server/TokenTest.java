@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -196,6 +197,7 @@ class TokenTest {
 
     /** As editors save it; and replaced while the node runs. */
     @Test
+    @Tag("gate")
     void when_rootTokenIsInAFile_then_itIsReadAgain() throws Exception {
         Path file = folder.resolve("root");
         Files.writeString(file, "\uFEFFfirst-token-of-the-file\r\n");

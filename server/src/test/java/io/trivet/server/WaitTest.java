@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
+import io.trivet.statemachine.command.Level;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ class WaitTest {
     static void start() throws Exception {
         node = new TestNode(folder, "limits.max_waits=" + MAX_WAITS, "http.idle_timeout=10m");
         node.awaitReady();
+        node.awaitLevel(Level.NEWEST); // raising it takes a revision
     }
 
     @AfterAll
@@ -123,6 +126,7 @@ class WaitTest {
     }
 
     @Test
+    @Tag("gate")
     void when_thousandWait_then_oneMoreIsRefusedAndOneWriteAnswersAll() throws Exception {
         List<RawHttp> waiting = new ArrayList<>();
         try {

@@ -94,6 +94,7 @@ class WatchClusterTest {
 
     /** A JRaft follower would learn of a lone write with the next heartbeat, which is nearly always more than half an interval away. */
     @Test
+    @Tag("gate")
     void when_writesAreFewAndFarBetween_then_followersTellOfThemAtOnceToo() throws Exception {
         for (int node = 0; node < MEMBERS; node++) {
             int quick = 0;

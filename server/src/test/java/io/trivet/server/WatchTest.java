@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,6 +235,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("release:nodes")
     void when_thousandsWatch_then_oneMoreIsRefused_andEachHearsOfItsKeyAlone() throws Exception {
         List<RawHttp> watches = new ArrayList<>();
         try {
@@ -282,6 +284,7 @@ class WatchTest {
 
     /** The last ones are read from the store, as memory holds some MiB for all. */
     @Test
+    @Tag("gate")
     void when_clientIsSlow_then_itHearsOfEverythingInOrderAllTheSame() throws Exception {
         String value = "x".repeat(200_000);
         try (WatchClient slow = watch("prefix=" + prefix)) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class AccountsTest {
 
     /** A reader looks at its token once it has read. Many tokens make the apply thread slow to publish them. */
     @Test
+    @Tag("gate")
     void when_aReaderSeesWhatWasWrittenBehindARevocation_then_itSeesTheRevocation() throws Exception {
         int tokens = 5_000;
         try (Store store = Store.open(folder.resolve("live"), "test", Rows.SMALL)) {

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class AuditTest {
     }
 
     @Test
+    @Tag("release:store")
     void when_anyRowIsMissing_then_auditFails() {
         apply(TestLog.of(11, 340).entries.stream()
                 .filter(entry -> entry.index() < 240 || !isCompaction(entry)) // older rows stay beside today's

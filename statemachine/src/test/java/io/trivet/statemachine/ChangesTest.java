@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class ChangesTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aRandomLogIsApplied_then_pagesHaveWhatAListenerHeard() {
         long seed = TestLog.seed();
         Random random = new Random(seed);

@@ -63,6 +63,7 @@ class CheckpointTest {
     }
 
     @Test
+    @Tag("gate")
     void when_storeIsReplacedByCheckpoint_then_itHoldsWhatTheOtherHeld() throws IOException {
         byte[] expected;
         Path checkpoint;
@@ -94,6 +95,7 @@ class CheckpointTest {
     }
 
     @Test
+    @Tag("gate")
     void when_checkpointIsTaken_then_laterWritesAndCrashesDoNotTouchIt() throws IOException {
         try (Store store = filled(open("source"))) {
             byte[] expected = store.view(StoreView::digest);
@@ -129,6 +131,7 @@ class CheckpointTest {
     }
 
     @Test
+    @Tag("gate")
     void when_swapIsInterruptedAtAnyStep_then_openFindsOldOrNewWhole() throws IOException {
         byte[] replacement;
         Path checkpoint;
@@ -166,7 +169,7 @@ class CheckpointTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:store")
     void when_anyFileIsDamaged_then_verifyNamesIt() throws IOException {
         Path checkpoint;
         try (Store source = filled(open("source"))) {

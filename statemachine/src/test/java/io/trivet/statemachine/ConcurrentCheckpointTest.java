@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class ConcurrentCheckpointTest {
     Path folder;
 
     @Test
+    @Tag("release:store")
     void when_checkpointsAreTakenBesideApply_then_eachStandsRightAfterOneEntry() throws Exception {
         long seed = TestLog.seed();
         TestLog log = TestLog.of(seed, CHECKPOINTS * LEAD);

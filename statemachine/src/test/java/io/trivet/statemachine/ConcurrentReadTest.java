@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class ConcurrentReadTest {
     private final AtomicBoolean done = new AtomicBoolean();
 
     @Test
+    @Tag("gate")
     void when_readersRunBesideApplyAndCompaction_then_everyAnswerWasTrueOnce() throws Exception {
         long seed = TestLog.seed();
         makeLog(new Random(seed));

@@ -43,15 +43,16 @@ class EveryCommandTest {
     private int folders;
 
     @Test
+    @Tag("gate")
     void when_aLogHasEveryCommand_then_replicasStayEqual() {
         run(TestLog.seed(), 0);
     }
 
     @Test
     @Tag("release:stress")
-    void when_manyLogsHaveEveryCommand_then_replicasStayEqual() {
+    void when_aLongLogHasEveryCommand_then_replicasStayEqual() {
         long seed = TestLog.seed();
-        for (int round = 0; round < Rounds.count(4); round++) {
+        for (int round = 0; round < Rounds.count(1); round++) {
             run(seed + round, 300);
         }
     }

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ class GarbageCollectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_eachFlushHasOneValue_then_theirFilesAreMerged() throws Exception {
         for (int key = 0; key < 40; key++) {
             put(key);
@@ -160,6 +162,7 @@ class GarbageCollectionTest {
 
     /** A value that came back would have no record. */
     @Test
+    @Tag("gate")
     void when_valuesAreDeletedWhileTheyAreWrittenAgain_then_noneComesBack() throws Exception {
         fill(0, 5);
         CompletableFuture<Void> deletions = CompletableFuture.runAsync(() -> {

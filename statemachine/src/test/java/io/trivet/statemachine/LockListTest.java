@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -104,6 +105,7 @@ class LockListTest {
     }
 
     @Test
+    @Tag("gate")
     void when_manyRecordsExpire_then_theListLooksAtNoneOnceAllLocksAreIndexed() {
         apply(new Command.GrantLease(0xab, 60_000, "60s"));
         for (int i = 0; i < 2_500; i++) {

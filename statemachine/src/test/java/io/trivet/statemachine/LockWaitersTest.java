@@ -16,6 +16,7 @@ import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class LockWaitersTest {
     }
 
     @Test
+    @Tag("gate")
     void when_thoseWhoWaitFillTheMemory_then_noMoreAreLetIn() {
         try (Store store = Store.open(folder.resolve("store"), "test", Rows.SMALL)) {
             lock(store, 0, false);

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class LongValuesTest {
 
     /** Each write deletes the value that a reader may just have found the row of. */
     @Test
+    @Tag("gate")
     void when_valuesAreCompactedAtOnce_then_readersStillFindOne() throws Exception {
         apply(new Command.RaiseLevel(Level.NEWEST));
         apply(put("k", LONG));

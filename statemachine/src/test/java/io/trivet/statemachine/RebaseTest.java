@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class RebaseTest {
             .toList();
 
     @Test
+    @Tag("gate")
     void when_storeIsRebased_then_recordsStayAndRevisionsGoOnAboveTheBump() {
         Model model = model();
         Path rebased = checkpoint("a");
@@ -89,6 +91,7 @@ class RebaseTest {
     }
 
     @Test
+    @Tag("gate")
     void when_equalStoresAreRebased_then_theyStayEqual() throws IOException {
         Path a = checkpoint("a");
         Path b = checkpoint("b");
@@ -98,6 +101,7 @@ class RebaseTest {
     }
 
     @Test
+    @Tag("gate")
     void when_storeIsRebased_then_oldClusterAndItsMembersAreForgotten() {
         Path rebased = checkpoint("a");
         try (Database database = Database.open(rebased, Rows.SMALL);
@@ -119,6 +123,7 @@ class RebaseTest {
     }
 
     @Test
+    @Tag("gate")
     void when_rebaseIsRefused_then_storeStaysAsItIs() {
         Path checkpoint = checkpoint("a");
         byte[] before = digest(checkpoint, "old");

@@ -9,6 +9,7 @@ import io.trivet.statemachine.storage.StoreOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class ReclaimTest {
 
     /** RocksDB compacts when something is written, but here nothing is any more. */
     @Test
+    @Tag("release:store")
     void when_nearlyAllIsDeleted_then_theStoreGivesBackItsSpace() {
         Random random = new Random(1);
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {

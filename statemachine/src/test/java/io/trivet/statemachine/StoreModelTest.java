@@ -27,14 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random logs against the {@link Model}, with restarts and crashes at random points. */
 class StoreModelTest {
-    private static final int LOG_SIZE = 1_000;
+    private static final int SHORT_LOG = 250;
+    private static final int LONG_LOG = 1_000;
     private static final int LISTS = 20;
 
     @TempDir
@@ -45,23 +45,27 @@ class StoreModelTest {
 
     @Test
     void when_randomLogIsApplied_then_storeAndModelAgree() throws IOException {
+        replayRandomLog(SHORT_LOG);
+    }
+
+    @Test
+    @Tag("release:store")
+    void when_aLongRandomLogIsApplied_then_storeAndModelAgree() throws IOException {
+        replayRandomLog(LONG_LOG);
+    }
+
+    private void replayRandomLog(int entries) throws IOException {
         long seed = TestLog.seed();
         try {
-            replay(seed);
+            replay(seed, entries);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("replay with -Dtrivet.seed=" + seed, e);
         }
     }
 
-    @RepeatedTest(2)
-    @Tag("release:stress")
-    void when_moreRandomLogsAreApplied_then_storeAndModelAgree() throws IOException {
-        when_randomLogIsApplied_then_storeAndModelAgree();
-    }
-
-    private void replay(long seed) throws IOException {
+    private void replay(long seed, int entries) throws IOException {
         random = new Random(seed);
-        TestLog log = TestLog.of(seed, LOG_SIZE);
+        TestLog log = TestLog.of(seed, entries);
         Model model = new Model();
         List<List<Outcome>> expected = new ArrayList<>();
         for (Entry entry : log.entries) {

@@ -245,7 +245,7 @@ class StoreTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:store")
     void when_oneKeyIsOverwrittenForEver_then_storeStaysSmall() throws IOException {
         int writes = 200_000;
         int kept = 1_000;

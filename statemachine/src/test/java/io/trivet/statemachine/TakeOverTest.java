@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,7 @@ class TakeOverTest {
 
     /** The first comes at level 1, and two follow each other. */
     @Test
+    @Tag("gate")
     void when_entriesAreGroupedOtherwise_orTheStoreCrashes_then_digestsAreEqual() throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (Entry entry : TestLog.of(5, 400).entries) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one transaction may do is bounded, as all others wait for it. */
-@Tag("gate")
+@Tag("release:store")
 class TransactionLimitsTest {
     private static final int RECORDS = 100_001;
     private static final Operation LIST = new Operation.ListRange(KeyRange.ALL, 1, false, true);

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,7 @@ class RestoreTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @EnumSource
     void when_restoreIsKilledAfterAStep_then_noNodeStartsAndTheNextRestoreMends(Step step) throws Exception {
         NodeConfig config = config(1);
@@ -112,6 +114,7 @@ class RestoreTest {
 
     /** As at a mount point, whose root holds a folder of its file system. */
     @ParameterizedTest
+    @Tag("gate")
     @ValueSource(strings = {"nothing", "aside.part", "aside.part/node.json", "aside.part/store"})
     void when_folderCannotBeRenamed_then_whatIsInItMovesIntoAFolderInIt(String lastMoved) throws Exception {
         NodeConfig config = config(1);

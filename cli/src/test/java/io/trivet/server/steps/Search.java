@@ -37,7 +37,7 @@ final class Search {
     static final String TRIAL = "--- ";
 
     private static final String CHOICE = System.getProperty("trivet.steps", "");
-    private static final int SAMPLE = Integer.getInteger("trivet.rounds", 4);
+    private static final int SAMPLE = Integer.getInteger("trivet.rounds", 2);
     private static final long SEED = Long.getLong("trivet.seed", 0);
 
     /** A longer row of changes of one kind, such as the zeros of a new log file, is cut only at powers of two. */

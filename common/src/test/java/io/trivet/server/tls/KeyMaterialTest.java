@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class KeyMaterialTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @CsvSource({"UTF-8, \uFEFF", "UTF-16LE, \uFEFF", "UTF-16BE, \uFEFF", "ISO-8859-1, é"})
     void when_fileWasEditedElsewhere_then_itMeansTheSame(Charset charset, String beginning) throws Exception {
         for (String name : List.of("ec.crt", "ec-sec1.key")) {

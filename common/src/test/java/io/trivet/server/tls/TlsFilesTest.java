@@ -68,6 +68,7 @@ class TlsFilesTest {
     }
 
     @Test
+    @Tag("gate")
     void when_keyComesSecondsAfterItsCertificate_then_bothAreUsedOnceTheyFit() throws Exception {
         SSLContext old = files.context();
         CertificateAuthority.Credential renewed = issue("new");
@@ -99,6 +100,7 @@ class TlsFilesTest {
     }
 
     @Test
+    @Tag("gate")
     void when_certificateIsNotRenewed_then_itIsSaidOnceADayBeforeItEnds() throws Exception {
         now = now.plus(Duration.ofHours(20));
         pass(Duration.ofSeconds(60));
@@ -135,7 +137,7 @@ class TlsFilesTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:stress")
     void when_othersCannotAcceptTheNewCertificate_then_theOldOneIsKept() throws Exception {
         List<String> hosts = List.of("localhost");
         Duration day = Duration.ofDays(1);
@@ -155,6 +157,7 @@ class TlsFilesTest {
 
     /** Two authorities, of which each node has the other's; or certificates that have signed themselves. */
     @Test
+    @Tag("gate")
     void when_membersGetAlongInAnotherWay_then_theirCertificatesAreRenewed() throws Exception {
         openForMembers(CertificateAuthority.create("the others'", Duration.ofDays(1)));
         SSLContext old = files.context();
@@ -165,6 +168,7 @@ class TlsFilesTest {
 
     /** Also if the node does not know its own CA, so that the current certificate fails another check. */
     @ParameterizedTest
+    @Tag("release:stress")
     @ValueSource(booleans = {true, false})
     void when_theNewCertificateHasNoAllowedName_then_theOldOneIsKept(boolean knowsOwnAuthority) throws Exception {
         CertificateAuthority known =
@@ -174,6 +178,7 @@ class TlsFilesTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theOwnNameIsNotAllowed_then_theCheckFailsAndTheStartWarns() throws Exception {
         NodeConfig.Tls config = allowing(authority, "other");
         String reason = "its certificate for 'CN=old' has none of the names in raft.tls.allowed_names";

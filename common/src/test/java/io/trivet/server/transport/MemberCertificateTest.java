@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ class MemberCertificateTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @CsvSource({"both, ''", "absent, ''", "any, ''", "both, NODE2", "both, two.example.org"})
     void when_aCertificateIsForServersAndHasAnAllowedName_then_itIsAMembers(String uses, String allowed)
             throws Exception {
@@ -90,6 +92,7 @@ class MemberCertificateTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @CsvSource({
         "a, client, '',    lacks serverAuth",
         "b, client, b,     lacks serverAuth",
@@ -110,6 +113,7 @@ class MemberCertificateTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aListenerHasAnotherName_then_nothingIsSentToIt() throws Exception {
         Credential other = TestCertificates.issue(AUTHORITY, "web", "localhost", "both");
         String result = ask(open(MEMBER, "node2"), open(other, ""));

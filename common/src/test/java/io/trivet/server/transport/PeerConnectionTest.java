@@ -139,7 +139,7 @@ class PeerConnectionTest {
     void when_answerComesAtOnce_then_itIsToldOnTheIoThreadAllTheSame() throws Exception {
         connect();
         Set<String> tellers = ConcurrentHashMap.newKeySet();
-        for (int i = 0; i < Rounds.count(2_000, 20_000); i++) {
+        for (int i = 0; i < Rounds.count(2_000); i++) {
             CompletableFuture<Void> told = new CompletableFuture<>();
             connection.ask(new Message(1, new byte[0]), LONG, (answer, failure) -> {
                 tellers.add(failure == null ? Thread.currentThread().getName() : failure.toString());

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All that holds without TLS holds with it, and strangers get nothing. */
+@Tag("gate")
 class TlsPeerConnectionTest extends PeerConnectionTest {
     private static final Duration VALID = Duration.ofDays(1);
     private static final CertificateAuthority CLUSTER = CertificateAuthority.create("cluster", VALID);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -111,6 +112,7 @@ class RepairFolderTest {
 
     /** The first page of a process's memory gives EIO. */
     @Test
+    @Tag("gate")
     @EnabledOnOs(OS.LINUX)
     void when_theHistoryHasABadSector_then_theNextRepairBeginsANewOne() throws IOException {
         Files.createSymbolicLink(

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class SalvagedLogTest {
     }
 
     @Test
+    @Tag("gate")
     void when_anyByteIsDamaged_then_theScrubFindsItAndTheOtherRecordsAreSalvaged() throws IOException {
         append(1, RECORDS, "one");
         int lastStart = positionOf(RECORDS, "one") - Header.BYTES;

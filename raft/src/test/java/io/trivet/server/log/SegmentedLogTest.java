@@ -38,6 +38,7 @@ class SegmentedLogTest {
     private long next = 1;
 
     @Test
+    @Tag("gate")
     void when_anythingIsDone_then_theLogHasWhatItMustHave() throws IOException {
         doAnything(500);
     }
@@ -221,6 +222,7 @@ class SegmentedLogTest {
 
     /** Zeros are on disk before a record takes their place, so a file that is shorter was not left by a crash. */
     @Test
+    @Tag("gate")
     void when_theFileWasCut_then_theLogIsRefused() throws IOException {
         withThree().close();
         byte[] whole = Files.readAllBytes(file());
@@ -353,6 +355,7 @@ class SegmentedLogTest {
 
     /** Whichever of them were renamed before a crash. */
     @Test
+    @Tag("gate")
     void when_filesHaveOtherDigits_then_theyAreReadAndRenamed() throws IOException {
         fill(1, 30);
         List<String> names = names();
@@ -401,6 +404,7 @@ class SegmentedLogTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theLogHasGoneOnWithoutFilesWithOtherDigits_then_theyAreSetAside() throws IOException {
         fill(1, 21);
         nameInArabic(2, 3);

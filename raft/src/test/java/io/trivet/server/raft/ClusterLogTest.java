@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class ClusterLogTest {
     private final PlayedLog disk = new PlayedLog();
 
     @Test
+    @Tag("gate")
     void when_aWriteIsDone_then_itsRequestKnowsWhatItHasWaitedFor(@TempDir Path folder) {
         try (TestQueue node = new TestQueue(folder)) {
             node.apply(List.of(TestQueue.put(0)));

@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ class EtcdFileTest {
 
     /** The file of a member has no digest. Damage to a value cannot be noticed, but none may crash or hang the reader. */
     @Test
+    @Tag("gate")
     void when_aFileWithoutDigestIsDamaged_then_itIsReadOrRefused() throws IOException {
         long seed = Long.getLong("trivet.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         Random random = new Random(seed);

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The monitors of three members with real meters, in a time that the test moves. All is seen from {@code a}. */
@@ -234,6 +235,7 @@ class MonitorTest {
     }
 
     @Test
+    @Tag("release:nodes")
     void when_hoursPass_then_oneIsKept_andNothingFiresWhileBackupsAreMade() {
         for (int hour = 0; hour < 3; hour++) {
             b.gauge(BACKUP, (double) now().getEpochSecond());
@@ -289,6 +291,7 @@ class MonitorTest {
     }
 
     @Test
+    @Tag("gate")
     void when_memberIsReachedAgainAfterLong_then_itsOldTroubleIsNoAlert() {
         scheduler.advance(History.INTERVAL);
         b.isDown = true;
@@ -323,6 +326,7 @@ class MonitorTest {
     }
 
     @Test
+    @Tag("gate")
     void when_everythingGoesWrong_then_everyRuleFires() {
         b.gauge(
                 "trivet.tls.certificate.expiry.timestamp.seconds",

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class ExpiryTest {
     }
 
     @Test
+    @Tag("gate")
     void when_manyEndAtTheSameMoment_then_theyGoInSteps() {
         List<Command> puts = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
@@ -181,6 +183,7 @@ class ExpiryTest {
 
     /** Otherwise the leader would go through all of them four times a second. */
     @Test
+    @Tag("gate")
     void when_manyLeasesOutliveTheDeadlineThatIsStored_then_eachIsFoundOnce() {
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         log.apply(Collections.nCopies(5_000, new Command.GrantLease(10_000, "10s")));

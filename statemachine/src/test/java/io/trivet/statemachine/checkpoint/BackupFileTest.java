@@ -76,6 +76,7 @@ class BackupFileTest {
     }
 
     @ParameterizedTest
+    @Tag("gate")
     @ValueSource(ints = {1, 7, 64, 65, 66, 100_000})
     void when_aBackupGoesToAPipe_then_itIsVerifiedOnTheWay(int piece) throws IOException {
         ByteArrayOutputStream piped = new ByteArrayOutputStream();
@@ -131,7 +132,7 @@ class BackupFileTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:store")
     void when_fileIsCutAnywhere_then_itIsRefused() throws IOException {
         List<Integer> cuts = new ArrayList<>();
         for (int cut = 0; cut < partStart(0); cut++) {
@@ -156,7 +157,7 @@ class BackupFileTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:store")
     void when_anyBitIsFlipped_then_fileIsRefused() throws IOException {
         for (int at = 0; at < partStart(0); at++) {
             requireFlipRefused(at, at);
@@ -298,6 +299,7 @@ class BackupFileTest {
     }
 
     @Test
+    @Tag("gate")
     void when_checkpointIsDamaged_then_writeFailsBeforeTheTrailer() throws IOException {
         for (Part part : manifest.parts()) {
             Path damaged = checkpoint.resolve(part.name());

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +61,7 @@ class DeletedKeysTest {
     }
 
     @ParameterizedTest
+    @Tag("release:store")
     @ValueSource(booleans = {false, true})
     void when_manyKeysWereDeleted_then_aListOfThePastEnds(boolean reverse) {
         apply(List.of(put("a"), put("z")));

@@ -32,7 +32,7 @@ class CursorTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("release:store")
     void when_rowsComeAndGo_then_cursorsFindThoseThatAreThere() throws Exception {
         long seed = Long.getLong("trivet.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         ExecutorService threads = Executors.newFixedThreadPool(2);

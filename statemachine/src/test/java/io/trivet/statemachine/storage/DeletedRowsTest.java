@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfContext;
@@ -121,6 +122,7 @@ class DeletedRowsTest {
     }
 
     @Test
+    @Tag("gate")
     void when_aQueueWasEmptied_then_lookingAtItPassesFewRows() {
         apply(List.of(put(key("a")), put(key("z"))));
         applyMany(DELETED, i -> put(job(i)));
@@ -136,6 +138,7 @@ class DeletedRowsTest {
     }
 
     @Test
+    @Tag("gate")
     void when_jobsComeAndGo_then_takingOnePassesFewRows() {
         long passed = 0;
         for (int i = 0; i < 5_000; i++) {
@@ -147,6 +150,7 @@ class DeletedRowsTest {
     }
 
     @Test
+    @Tag("gate")
     void when_timesWereRenewed_then_lookingForWhatIsOverPassesFewRows() {
         for (int round = 0; round < DELETED / 1_000; round++) {
             time += 100;

@@ -7,6 +7,7 @@ import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class FlushTest {
 
     /** Only long values are being flushed, as after the garbage collector has written. */
     @Test
+    @Tag("gate")
     void when_otherFamilyIsBeingFlushed_then_flushWaitsForItsOwnWrites() {
         byte[] filling = new byte[2 * WRITE_BUFFER_BYTES];
         new Random(1).nextBytes(filling);

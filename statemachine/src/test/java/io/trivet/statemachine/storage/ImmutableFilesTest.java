@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ class ImmutableFilesTest {
     private static final int TABLES = 60;
 
     @Test
+    @Tag("gate")
     @EnabledOnOs(OS.LINUX)
     void when_thereAreMoreTableFilesThanMayBeOpen_then_allAreRead_andFewStayOpen(@TempDir Path parent)
             throws IOException {

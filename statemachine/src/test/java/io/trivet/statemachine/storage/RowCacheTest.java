@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RowCacheTest {
@@ -151,6 +152,7 @@ class RowCacheTest {
      * grow. A row consists of its key's number and one of these, over and over, so that a mixture shows.
      */
     @Test
+    @Tag("gate")
     void when_manyReadWhileOneWrites_then_noRowIsOlderThanTheDatabaseWasBefore() throws Exception {
         int keys = 40;
         int writes = 100_000;

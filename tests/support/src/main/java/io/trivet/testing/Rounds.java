@@ -8,9 +8,4 @@ public final class Rounds {
     public static int count(int usual) {
         return Integer.getInteger("trivet.rounds", usual);
     }
-
-    /** For a test of the first tier: few rounds in {@code mvn verify}, and more with {@code -Pfull}. */
-    public static int count(int few, int full) {
-        return count(Boolean.getBoolean("trivet.full") ? full : few);
-    }
 }

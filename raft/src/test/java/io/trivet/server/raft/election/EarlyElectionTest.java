@@ -18,6 +18,7 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Followers whose leader is gone, and members that start, in simulated time. What JRaft does is reduced to terms, logs and votes. */
@@ -306,6 +307,7 @@ class EarlyElectionTest {
     }
 
     @Test
+    @Tag("gate")
     void when_logsDifferOrAreNotSyncedYet_then_oneStandsAndWins() {
         for (int size : new int[] {3, 5}) {
             for (int round = 0; round < ROUNDS; round++) {
@@ -322,6 +324,7 @@ class EarlyElectionTest {
 
     /** New members have no entries. */
     @Test
+    @Tag("gate")
     void when_membersStart_then_oneStandsAndWins() {
         for (int size : new int[] {3, 4, 5}) {
             for (int round = 0; round < ROUNDS; round++) {
@@ -336,6 +339,7 @@ class EarlyElectionTest {
 
     /** Some may have taken part in an election that nobody won. */
     @Test
+    @Tag("gate")
     void when_membersStartInUnequalTerms_then_oneLeads() {
         for (int size : new int[] {3, 4, 5}) {
             for (int round = 0; round < ROUNDS; round++) {

@@ -52,6 +52,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ class LogApplierTest {
 
     /** After any error JRaft leaves the log alone, and would say so on the thread that applies. */
     @Test
+    @Tag("gate")
     void when_thisLogTakesNoMore_then_theNodeEndsWithoutTheEntry() {
         applier.onApply(new Committed(entry(1, 7)));
         assertEquals(

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerTransportTest {
@@ -36,6 +37,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("gate")
     void when_memberClosedConnectionsAsTheyCame_then_itIsReachedOnceItTakesThem() throws Exception {
         Address member = TestMembers.freeAddress(); // a port that no client gets while nothing listens there
         Thread closing;

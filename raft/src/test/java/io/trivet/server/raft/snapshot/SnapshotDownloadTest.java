@@ -52,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,6 +116,7 @@ class SnapshotDownloadTest {
     }
 
     @Test
+    @Tag("gate")
     void when_leaderHasNewerSnapshot_then_theFilesOfBothAreKept() throws Exception {
         try (Leader leader = new Leader("n1")) {
             leader.write(6);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SurveyTest {
@@ -26,6 +27,7 @@ class SurveyTest {
 
     /** The port of the silent one is open, as that of a frozen process is. */
     @Test
+    @Tag("gate")
     void when_oneMemberIsSilent_then_anotherThatRestartsIsAskedAgain() throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
             Member silent = member("silent", frozen.getLocalPort());

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class AuditLogTest {
     }
 
     @Test
+    @Tag("gate")
     void when_tooManyLinesWait_then_furtherOnesAreCounted_andTheFileSaysSo() throws Exception {
         String line = "x".repeat((1 << 20) - 1) + "\n";
         try (AuditLog log = start(false)) {

@@ -7,6 +7,7 @@ import io.trivet.server.http.load.HeavyHitters.Rate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HeavyHittersTest {
@@ -20,6 +21,7 @@ class HeavyHittersTest {
 
     /** Five items make half of the occurrences; the others are ten times as many as there are counters. */
     @Test
+    @Tag("gate")
     void when_thereAreTenTimesAsManyItemsAsCounters_then_theTopIsRight() {
         long seed = Long.getLong("trivet.seed", System.nanoTime());
         Random random = new Random(seed);

@@ -158,6 +158,7 @@ class WatchServiceTest {
     }
 
     @Test
+    @Tag("release:nodes")
     void when_clientsAreSlow_andTheStoreIsReplaced_then_eachHearsOfEveryChangeOnce() {
         List<Client> clients = WATCHED.stream()
                 .map(keys -> new Client(open(keys, Long.MAX_VALUE)))

@@ -2,6 +2,7 @@ package io.trivet.bench.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.Rounds;
 import io.trivet.torture.workload.Seed;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster answers as etcd does, but for {@link KnownDifference#ALL}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("gate")
 class EtcdDifferenceIT {
 
     /** The comparisons come first: they want systems that never had users, and count their revisions alike. */
@@ -43,11 +43,13 @@ class EtcdDifferenceIT {
     }
 
     @TestFactory
+    @Tag("gate")
     Stream<DynamicTest> scripts() {
         return Systems.tests(comparison);
     }
 
     @ParameterizedTest
+    @Tag("release:etcd-comparison")
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_aClientHasThousandsOfWatches_then_allWork(String system) {
@@ -55,6 +57,7 @@ class EtcdDifferenceIT {
     }
 
     @ParameterizedTest
+    @Tag("release:etcd-comparison")
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_theClientOfALargeDeletionLeaves_then_theOldRecordsGo(String system) {
@@ -67,6 +70,7 @@ class EtcdDifferenceIT {
     }
 
     @ParameterizedTest
+    @Tag("release:etcd-comparison")
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_usersAndRolesChange_then_otherClientsGoOn(String system) {
@@ -80,8 +84,9 @@ class EtcdDifferenceIT {
     }
 
     @Test
+    @Tag("gate")
     void when_callsAreRandom_then_answersAreEqual() {
         RandomCalls calls = new RandomCalls(Seed.announce("EtcdDifferenceIT").stream(1));
-        Systems.random(comparison, calls, 20);
+        Systems.random(comparison, calls, Rounds.count(5));
     }
 }

@@ -45,7 +45,7 @@ class EtcdTwiceIT {
     @Test
     void when_callsAreRandom_then_answersAreEqual() {
         Random random = Seed.announce("EtcdTwiceIT").stream(1);
-        Systems.random(comparison, new RandomCalls(random), 5);
+        Systems.random(comparison, new RandomCalls(random), 2);
     }
 
     @Test

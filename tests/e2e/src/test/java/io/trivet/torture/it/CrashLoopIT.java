@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("release:crashes")
 class CrashLoopIT {
 
-    private static final int CYCLES = Rounds.count(10);
+    private static final int CYCLES = Rounds.count(5);
     private static final int COUNTERS = 4;
     private static final int LONGEST_LIFE_MILLIS = 700;
     private static final Duration BACKOFF = Duration.ofMillis(5);

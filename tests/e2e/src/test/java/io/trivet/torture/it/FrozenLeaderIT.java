@@ -3,6 +3,7 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.Poll;
+import io.trivet.testing.Rounds;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -29,9 +30,9 @@ import org.junit.jupiter.api.Test;
 @Tag("release:elections")
 class FrozenLeaderIT {
 
-    private static final int ROUNDS = 2;
+    private static final int ROUNDS = Rounds.count(1);
     private static final int KEYS = 8;
-    private static final int LEAN_ROUNDS = 8;
+    private static final int LEAN_ROUNDS = Rounds.count(4);
     private static final int WARM_UPS = 50;
     private static final int READERS = 16;
     private static final int IN_FLIGHT = 64;

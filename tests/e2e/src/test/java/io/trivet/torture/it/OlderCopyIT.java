@@ -69,7 +69,7 @@ class OlderCopyIT {
 
     /** A hands over to B before it stops, so B and C elect a second leader of that term, whose log then looks like that of A. */
     @Test
-    @Tag("gate")
+    @Tag("release:disks")
     void when_theNodeWasStopped_then_itExitsAndTheManualSavesItsWrites(@TempDir Path folder) {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("older-copy-stopped", 3))) {
             NodeProcess a = cluster.nodes().get(0);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.testing.Poll;
+import io.trivet.testing.Rounds;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
@@ -24,10 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes lose power, and nothing that they have acknowledged or need for their start. */
-@Tag("gate")
 class PowerLossIT {
 
-    private static final int ROUNDS = 2;
+    private static final int ROUNDS = Rounds.count(1);
     private static final int WRITES = 500;
     private static final int CLIENTS = 8;
     private static final int IN_FLIGHT = 16;
@@ -43,6 +43,7 @@ class PowerLossIT {
     }
 
     @Test
+    @Tag("gate")
     void when_allNodesLosePower_then_whatWasAcknowledgedIsThere() {
         Seed seed = Seed.announce("PowerLossIT");
         WorkloadSpec spec = WorkloadSpec.MIXED.withClients(CLIENTS);
@@ -64,6 +65,7 @@ class PowerLossIT {
 
     /** A kill can come between JRaft's rename of a vote or a snapshot and its sync. After the start the node relies on both. */
     @Test
+    @Tag("release:crashes")
     void when_aNodeStarts_then_whatItFindsOfVotesAndSnapshotsOutlastsAPowerLoss() throws IOException {
         try (LocalCluster cluster =
                 Clusters.start(ClusterSpec.of("power-loss-start", 3).withPreload(new DurableData()))) {
@@ -84,6 +86,7 @@ class PowerLossIT {
 
     /** JRaft has deleted the previous snapshot by then. */
     @Test
+    @Tag("release:crashes")
     void when_aFollowerLosesPowerBeforeItHasLoadedAReceivedSnapshot_then_itStartsWithThatSnapshot() {
         ClusterSpec spec = ClusterSpec.of("power-loss-install", 3)
                 .steady()

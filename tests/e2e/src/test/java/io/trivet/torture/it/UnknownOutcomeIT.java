@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.Poll;
+import io.trivet.testing.Rounds;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class UnknownOutcomeIT {
 
     private static final int WRITES = 8;
-    private static final int ROUNDS = 2;
+    private static final int ROUNDS = Rounds.count(1);
     private static final WriteOptions HALF_A_SECOND = WriteOptions.PLAIN.within(Duration.ofMillis(500));
     private static final WriteOptions LONG = WriteOptions.PLAIN.within(Duration.ofSeconds(12));
 

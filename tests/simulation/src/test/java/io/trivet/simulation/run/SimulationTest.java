@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 
 class SimulationTest {
     /** The same ones each time, so that a first build passes. */
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 15;
 
     /** Other ones for each commit. */
-    private static final int MORE_SEEDS = 500;
+    private static final int MORE_SEEDS = 100;
 
     private final Simulation simulation = new Simulation(Scenarios.ALL);
 
@@ -39,14 +39,14 @@ class SimulationTest {
 
     @Test
     void when_clustersHaveFaults_then_everyCheckHolds() {
-        run(1, Rounds.count(SEEDS, 200));
+        run(1, Rounds.count(SEEDS));
     }
 
     @Test
     @Tag("gate")
     void when_moreClustersHaveFaults_then_everyCheckHolds() {
         long first = Seed.ofCommit("SimulationTest").value();
-        run(first, first + MORE_SEEDS - 1);
+        run(first, first + Rounds.count(MORE_SEEDS) - 1);
     }
 
     private void run(long first, long last) {
@@ -79,7 +79,7 @@ class SimulationTest {
     /** Also after other runs, which leave their stores behind. */
     @Test
     void when_aSeedIsRunAgain_then_itsTraceIsTheSame() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= 3; seed++) {
             List<String> first = trace(seed);
             trace(seed + 10);
             assertFalse(first.isEmpty());

@@ -30,9 +30,9 @@ public record ClusterSpec(
     private static final String ROOT_TOKEN = "root-token-of-a-cluster-for-tests";
     private static final String SMALL_HEAP = "-Xmx256m";
 
-    /** The launchers of earlier releases do not unlock the last option. */
-    private static final String QUICK_START =
-            " -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+    /** The launchers of earlier releases do not unlock the diagnostic options. */
+    private static final String QUICK_START = " -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions"
+            + " -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0";
 
     /**
      * A cluster on the loopback interface, with an election timeout of one second and a heap of 256 MiB for each node.

@@ -21,6 +21,7 @@ class LargeHistoryTest {
     private static final long LIES_SEED = 1;
 
     @Test
+    @Tag("gate")
     void when_theHistoryIsLarge_then_itIsChecked() {
         Random random = Seed.announce("LargeHistoryTest.large").stream(4);
         List<Operation> history = SimulatedStore.run(new Shape(16, 300_000, 4, 0, 1, 1000), random);

@@ -15,6 +15,7 @@ import io.trivet.torture.workload.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checker against the definition, against a correct store, and against one that lies once. */
@@ -25,6 +26,7 @@ class ValidationTest {
     private static final int LYING_HISTORIES = 300;
 
     @Test
+    @Tag("gate")
     void when_historiesAreSmall_then_theCheckerAgreesWithTheDefinition() {
         Random random = Seed.announce("ValidationTest.small").stream(1);
         int linearizable = 0;
@@ -52,6 +54,7 @@ class ValidationTest {
     }
 
     @Test
+    @Tag("gate")
     void when_theStoreIsCorrect_then_itsHistoriesAreLinearizable() {
         Random random = Seed.announce("ValidationTest.correct").stream(2);
         for (int i = 0; i < CORRECT_HISTORIES; i++) {
