@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,52 +45,46 @@ class CiScriptsIT {
     }
 
     @Test
-    void when_commitsFollowEachOther_then_eachSliceHasItsTurn() {
-        Set<String> chosen = new TreeSet<>();
-        for (int i = 0; i < 5; i++) {
-            List<String> slices = slices();
-            assertEquals(1, slices.size(), slices::toString);
-            chosen.addAll(slices);
-            bash("git commit --quiet --allow-empty -m next").checked();
-        }
-        assertEquals(Set.of("backup", "handover", "packages", "page", "tls"), chosen);
-    }
-
-    @Test
-    void when_filesHaveChangedSinceTheReleaseRun_then_theirSlicesRunToo() throws IOException {
-        assertEquals(List.of("handover"), slices());
+    void when_severalSlicesAreDue_then_eachHasItsTurn_andTheRestIsNamed() throws IOException {
         write("ui/new.txt", "");
-        assertEquals(List.of("handover", "packages", "page"), slices());
-        write("BackupIT.java", tag("backup") + "// more\n");
-        assertEquals(List.of("backup", "handover", "packages", "page"), slices());
+        Tool first = bash(".ci/slices").checked();
+        bash("git commit --quiet --allow-empty -m next").checked();
+        Tool second = bash(".ci/slices").checked();
+
+        assertEquals(List.of("page\n", "packages\n"), List.of(first.output(), second.output()));
+        assertTrue(first.messages().endsWith(".ci/run slice packages\n"), first::messages);
     }
 
     @Test
-    void when_aSliceHasPassedSinceItsFilesChanged_then_itRunsOnlyAfterTheNextChange() throws IOException {
+    void when_filesHaveChangedSinceTheReleaseRun_then_theirSlicesAreDue() throws IOException {
+        assertEquals(Set.of(), due());
+
+        write("ui/new.txt", "");
+        assertEquals(Set.of("packages", "page"), due());
+
+        write("BackupIT.java", tag("backup") + "// more\n");
+        assertEquals(Set.of("backup", "packages", "page"), due());
+        assertEquals(
+                ".ci/last-release-run\nBackupIT.java\nui/new.txt\n",
+                bash("LC_ALL=C .ci/slices --changed").checked().output());
+    }
+
+    @Test
+    void when_aSliceHasPassedSinceItsFilesChanged_then_itIsDueOnlyAfterTheNextChange() throws IOException {
         write("ui/new.txt", "");
         bash("git add . && git commit --quiet --amend --no-edit").checked();
         bash("echo \"slice:page $(git rev-parse HEAD)\" >> .ci/last-release-run")
                 .checked();
-        assertEquals(List.of("handover", "packages"), slices());
-        write("ui/new.txt", "more");
-        assertEquals(List.of("handover", "packages", "page"), slices());
-    }
+        assertEquals(Set.of("packages"), due());
 
-    @Test
-    void when_tooManySlicesAreDue_then_theRestIsNamed() throws IOException {
-        write(".ci/paths", "^ui/  .*\n");
-        write("ui/new.txt", "");
-        Tool choice = bash(".ci/slices").checked();
-        assertEquals(
-                List.of("handover", "packages", "page", "tls"),
-                choice.output().lines().toList());
-        assertTrue(choice.messages().contains(".ci/run slice backup"), choice::messages);
+        write("ui/new.txt", "more");
+        assertEquals(Set.of("packages", "page"), due());
     }
 
     @Test
     void when_theCommitOfTheReleaseRunIsUnknown_then_allFilesCountAsChanged() throws IOException {
         write(".ci/last-release-run", "all " + "1".repeat(40) + "\n");
-        assertEquals(List.of("backup", "handover", "page"), slices());
+        assertEquals(Set.of("backup", "page"), due());
     }
 
     @Test
@@ -101,7 +97,9 @@ class CiScriptsIT {
 
     @Test
     void when_aTestIsSkipped_then_theReportFailsUnlessNameAndReasonAreListed() throws IOException {
-        write("tests.tsv", "passed\ta.One.x\t1\npassed\ta.One.x\t1\npassed\ta.Two.x\t3\ntook\ta.One\t12\n");
+        write(
+                "tests.tsv",
+                "passed\ta.One.x\t1\npassed\ta.One.x\t1\npassed\ta.Two.x\t3\ntook\ta.One\t5\ntook\ta.One\t7\n");
         write(".ci/skips", "# Nothing.\n\n");
         String clean = bash(".ci/report tests.tsv").checked().output();
         assertTrue(
@@ -145,8 +143,15 @@ class CiScriptsIT {
         Files.delete(repository.resolve(file));
     }
 
-    private List<String> slices() {
-        return bash(".ci/slices").checked().output().lines().toList();
+    /** The slice that the gate runs, and those that it only names. */
+    private Set<String> due() {
+        Tool choice = bash(".ci/slices").checked();
+        Set<String> due = new TreeSet<>(choice.output().lines().toList());
+        Matcher rest = Pattern.compile("run slice (.*)").matcher(choice.messages());
+        if (rest.find()) {
+            due.addAll(List.of(rest.group(1).split(" ", -1)));
+        }
+        return due;
     }
 
     private void write(String file, String text) throws IOException {
