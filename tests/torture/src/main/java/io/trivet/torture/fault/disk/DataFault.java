@@ -14,7 +14,7 @@ import java.util.List;
 abstract class DataFault implements Fault {
 
     private static final int VOTERS = 3;
-    private static final Duration COMMAND = Duration.ofSeconds(30);
+    private static final Duration COMMAND = Duration.ofMinutes(2);
 
     /** For each of the two steps: other faults may keep the cluster from a majority for long. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -80,8 +80,10 @@ abstract class DataFault implements Fault {
         List<String> arguments = new ArrayList<>(List.of("member", "replace", node.id(), "--raft", node.raft()));
         arguments.addAll(List.of("--http", node.http().getAuthority(), "--wait", "0"));
         arguments.addAll(other.endpoint());
-        return Tool.project(COMMAND, "bin/trivet", arguments.toArray(String[]::new))
-                        .exitCode()
-                == 0;
+        Tool command = Tool.project(COMMAND, "bin/trivet", arguments.toArray(String[]::new));
+        if (command.exitCode() != 0) {
+            System.out.println("  member replace is repeated: " + command.messages().strip());
+        }
+        return command.exitCode() == 0;
     }
 }
