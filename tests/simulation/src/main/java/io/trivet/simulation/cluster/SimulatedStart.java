@@ -18,7 +18,6 @@ import io.trivet.server.raft.repair.DonorReport;
 import io.trivet.server.raft.repair.Inspection;
 import io.trivet.server.raft.repair.NotYetException;
 import io.trivet.server.raft.repair.Promises;
-import io.trivet.server.raft.repair.RecoverRules;
 import io.trivet.server.raft.repair.RepairPlan;
 import io.trivet.server.raft.repair.RepairRules;
 import io.trivet.server.raft.storage.RaftMeta;
@@ -40,7 +39,8 @@ import java.util.function.Predicate;
 
 /**
  * One start of a node. It has the phases of the real one, and its decisions: the same functions get what the simulated disk and the
- * simulated members say. Acknowledged positions and takeovers are left out.
+ * simulated members say. Acknowledged positions and takeovers are left out. The third phase has nothing to
+ * decide, because a simulated store always begins as its snapshot.
  */
 final class SimulatedStart {
     private static final Path ROOT = Path.of("data");
@@ -123,8 +123,7 @@ final class SimulatedStart {
         return CompletableFuture.completedFuture(null)
                 .thenApply(begun -> local())
                 .thenCompose(this::repair)
-                .thenRun(this::recover)
-                .thenCompose(recovered -> admit())
+                .thenCompose(repaired -> admit())
                 .thenApply(admitted -> directory);
     }
 
@@ -173,12 +172,6 @@ final class SimulatedStart {
             trace.accept("waits " + e.getMessage());
         }
         return false;
-    }
-
-    /** The store begins as the snapshot. */
-    private void recover() {
-        Inspection files = directory.raft().inspect();
-        RecoverRules.requireReaches(files.position().lastIndex(), files.snapshotIndex());
     }
 
     private CompletableFuture<Void> admit() {

@@ -36,7 +36,9 @@ class SabotageIT {
             sent-twice;             nobody has written .* as told
             transaction-in-halves;  told revision .*, but it was
             unknown-as-not-applied; nobody has written .* as told
+            unnoticed-loss;         a committed entry was lost
             unrenewed-leases;       a lease of .* after a leader began
+            votes-too-early;        a committed entry was lost
             """)
     void when_theServicesAreSabotaged_then_theCheckForItFindsIt(String sabotage, String violation) {
         Pattern wanted = Pattern.compile(violation);
