@@ -108,8 +108,9 @@ final class Listeners {
         Throwable cause = e.getCause() instanceof BindException bind ? bind : e;
         InetSocketAddress socket = new InetSocketAddress(address.host(), address.port());
         String why = socket.isUnresolved() ? "the name is not known here" : String.valueOf(cause.getMessage());
+        String taken = why.contains("in use") ? "; stop the process that has the port, or configure another one" : "";
         String advice = isOfThisMachine(socket)
-                ? ""
+                ? taken
                 : "; where others reach this machine by an address that it does not have itself, set " + what
                         + ".listen to 0.0.0.0:" + address.port();
         return Reason.ADDRESS.because("cannot listen on the " + what + " address " + address + ": " + why + advice, e);

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Refusal}; {@link Refusal.Reason} lists them all, with their exit codes.
  *
  * <p><b>A node votes only at the end of the last phase.</b> By then its files are intact or repaired, its store is where it was, the
- * cluster knows its directory, and no member that it has reached knows of lost writes or a takeover.
+ * cluster knows its directory, and no member that it has reached knows of lost writes or a takeover. Only a cluster's single voter elects
+ * itself earlier, as JRaft starts: it needs no other vote, and serves no client until the end.
+ *
+ * <p>Phases 2 and 4 wait for as long as they need other members. If a later phase finds damage, {@link Node} starts once more.
  */
 final class Start {
     private final Scheduler scheduler;
@@ -70,7 +73,7 @@ final class Start {
         }
     }
 
-    /** 1. Locks the directory, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
+    /** 1. Locks the directory, listens, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
     private Local local() throws IOException {
         ConfiguredFiles.check(config);
         DataFolder folder = parts.add(DataFolder.open(config));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The folder of the live database, and the folders beside it by which another database takes its place. Each step is one
@@ -21,7 +22,7 @@ import java.nio.file.Path;
  *
  * The apply thread owns it. Methods throw {@link StoreException} when the file system fails.
  */
-final class StoreFolder {
+public final class StoreFolder {
 
     private final Path live;
     private final Path staging;
@@ -128,5 +129,11 @@ final class StoreFolder {
         } catch (IOException | UncheckedIOException e) {
             throw new StoreException("cannot " + what + ": " + e, e);
         }
+    }
+
+    /** A live directory, and those that a replacement may leave beside it. */
+    public static List<Path> all(Path live) {
+        StoreFolder folder = new StoreFolder(live);
+        return List.of(live, folder.staging, folder.incoming, folder.outgoing);
     }
 }

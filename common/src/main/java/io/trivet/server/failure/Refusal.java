@@ -28,7 +28,7 @@ public final class Refusal extends RuntimeException {
         DIVERGED(ExitCode.DATA_FOLDER),
         /** An earlier run has recorded the node's removal. */
         REMOVED_BEFORE(ExitCode.DATA_FOLDER),
-        /** The cluster has removed the node, or a takeover has left it out. */
+        /** The cluster has removed the node, or a takeover has left it out. Phases 2 to 5 may learn that from other members. */
         REMOVED(ExitCode.REMOVED),
         /** The disk, the store or the log has failed. Any phase may find that. */
         STORAGE(ExitCode.STORAGE),

@@ -1,5 +1,6 @@
 package io.trivet.server.folder;
 
+import io.trivet.statemachine.StoreFolder;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,8 +83,7 @@ public final class DataFiles {
 
     /** All else that a node writes there, but the lock. */
     static List<Path> data(Path root) {
-        Stream<Path> stores =
-                Stream.of("", ".staging", ".incoming", ".outgoing").map(stage -> root.resolve(STORE + stage));
+        Stream<Path> stores = StoreFolder.all(store(root)).stream();
         return Stream.concat(Stream.of(raft(root), backup(root), completeRepair(root), partialRepair(root)), stores)
                 .toList();
     }

@@ -93,7 +93,7 @@ public final class DataFolder implements AutoCloseable {
                 folder.update(NodeIdentity.fresh(config.nodeId(), config.clusterId())
                         .with(State.RESTORING, NodeIdentity.EMPTY));
             } else if (folder.identity().state() != State.RESTORING) {
-                throw Reason.UNUSABLE_DIRECTORY.because("the data folder " + folder.root + " holds a node already");
+                throw Reason.UNUSABLE_DIRECTORY.because("the data directory " + folder.root + " holds a node already");
             }
             RestoreMarker.delete(folder.root);
             folder.closeToOthers();
@@ -125,7 +125,7 @@ public final class DataFolder implements AutoCloseable {
     private static DataFolder ofAnybody(Path root, Locking locking) {
         Path folder = root.toAbsolutePath().normalize();
         if (Files.notExists(DataFiles.identity(folder))) {
-            throw Reason.UNUSABLE_DIRECTORY.because(folder + " is no node's data folder: it has no "
+            throw Reason.UNUSABLE_DIRECTORY.because(folder + " is no node's data directory: it has no "
                     + DataFiles.IDENTITY + "; name the right one, or move what is there elsewhere");
         }
         return opened(folder, null, locking, opened -> {});
@@ -150,7 +150,7 @@ public final class DataFolder implements AutoCloseable {
     /** @param expected the node that the folder must belong to, unless it is unused; null for any node */
     private static DataFolder opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check) {
         if (Files.isRegularFile(root)) {
-            throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data folder");
+            throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data directory");
         }
         FileChannel lockFile = null;
         try {
@@ -158,7 +158,7 @@ public final class DataFolder implements AutoCloseable {
             NodeIdentity found = identity(root, expected);
             if (found == null) {
                 String data = FolderContent.of(root).get(0).getFileName().toString();
-                throw Reason.UNUSABLE_DIRECTORY.because("the data folder " + root + " has data, such as " + data
+                throw Reason.UNUSABLE_DIRECTORY.because("the data directory " + root + " has data, such as " + data
                         + ", but no node.json that says whose it is; name another with --set data_dir=FOLDER");
             }
             DataFolder folder = new DataFolder(root, lockFile, found);
@@ -166,7 +166,7 @@ public final class DataFolder implements AutoCloseable {
             return folder;
         } catch (IOException e) {
             closeQuietly(lockFile);
-            throw failure("the data folder " + root + " cannot be used", e);
+            throw failure("the data directory " + root + " cannot be used", e);
         } catch (Refusal e) {
             closeQuietly(lockFile);
             throw e;
@@ -230,7 +230,8 @@ public final class DataFolder implements AutoCloseable {
         }
         if (lock == null) {
             file.close();
-            throw Reason.IN_USE.because("the data folder " + root + " is in use by another process");
+            throw Reason.IN_USE.because("the data directory " + root
+                    + " is in use by another process; stop that process, or check data_dir");
         }
         return file;
     }
@@ -337,14 +338,15 @@ public final class DataFolder implements AutoCloseable {
         try {
             makeRaftFolders();
         } catch (IOException e) {
-            throw failure("the data folder " + root + " cannot be used", e);
+            throw failure("the data directory " + root + " cannot be used", e);
         }
     }
 
     private void makeRaftFolders() throws IOException {
         if (hasLostLog()) {
-            throw Reason.LOST_LOG.because("the data folder " + root
-                    + " has lost its raft log, and with it what it has acknowledged; it must not take part again");
+            throw Reason.LOST_LOG.because("the data directory " + root
+                    + " has lost its raft log, and with it what it has acknowledged. Turn storage.repair on"
+                    + " if the node has other members, or else restore a backup");
         }
         // JRaft creates missing folders, but does not sync the one that contains them. Its vote and its snapshots could
         // then be lost with their folders. It also relies on what it finds in them, which a kill may have kept from

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The content of a node's data folder, and how to move it aside. The folder may be the root of a volume: then it
+ * The content of a node's data directory, and how to move it aside. The folder may be the root of a volume: then it
  * contains more than the node's files, and cannot be renamed.
  */
 public final class FolderContent {
@@ -40,7 +40,7 @@ public final class FolderContent {
     }
 
     /**
-     * Renames a data folder. If that is not possible, moves its content into a folder inside it: it may be a mount
+     * Renames a data directory. If that is not possible, moves its content into a folder inside it: it may be a mount
      * point or a symbolic link, or the folder above may belong to another user.
      *
      * @return the new place, on disk when this returns

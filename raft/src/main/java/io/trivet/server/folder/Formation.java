@@ -25,7 +25,7 @@ public record Formation(
         this(id, members, null);
     }
 
-    /** Whether a data folder was one of those that formed the cluster. */
+    /** Whether a data directory was one of those that formed the cluster. */
     public boolean hasFounder(String instance) {
         return members.stream().anyMatch(member -> member.instance().equals(instance));
     }
@@ -39,7 +39,7 @@ public record Formation(
      * Whether this cluster has taken over from a member's, directly or through others; or without that member, before it has heard of
      * the member's own takeover.
      *
-     * @param instance the member's data folder
+     * @param instance the member's data directory
      */
     public boolean succeeds(Formation other, String instance) {
         return takeover != null

@@ -115,7 +115,7 @@ final class IdentityFile {
 
     private static void requireFormat(Path file, JsonNode json) {
         int format = json.path("format").asInt(-1);
-        String has = "the data folder " + file.getParent() + " has format " + format;
+        String has = "the data directory " + file.getParent() + " has format " + format;
         if (format > NodeIdentity.FORMAT) {
             throw Reason.OTHER_FORMAT.because(
                     has + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT);

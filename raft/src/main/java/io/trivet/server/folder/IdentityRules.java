@@ -13,11 +13,13 @@ public final class IdentityRules {
     private IdentityRules() {}
 
     public static void requireOwner(NodeIdentity found, NodeIdentity expected, Path root) {
-        String belongs = "the data folder " + root + " belongs to ";
+        String belongs = "the data directory " + root + " belongs to ";
         if (!found.clusterId().equals(expected.clusterId())) {
-            throw Reason.OTHER_NODE.because(belongs + "cluster " + found.clusterId() + ", not " + expected.clusterId());
+            throw Reason.OTHER_NODE.because(belongs + "cluster " + found.clusterId() + ", not " + expected.clusterId()
+                    + "; check data_dir and cluster_id");
         } else if (!found.nodeId().equals(expected.nodeId())) {
-            throw Reason.OTHER_NODE.because(belongs + "node " + found.nodeId() + ", not " + expected.nodeId());
+            throw Reason.OTHER_NODE.because(
+                    belongs + "node " + found.nodeId() + ", not " + expected.nodeId() + "; check data_dir and node_id");
         }
     }
 
@@ -32,7 +34,7 @@ public final class IdentityRules {
             throw interrupted(root);
         } else if (state == State.NEW && !Origin.fits(identity.origin(), configured)) {
             throw Reason.WRONG_RESTORE.because(
-                    "the data folder " + root + " was restored for other members, or other Raft addresses, than the"
+                    "the data directory " + root + " was restored for other members, or other Raft addresses, than the"
                             + " configuration lists; restore it again with this configuration and --move-aside");
         } else if (state == State.DIVERGED) {
             throw diverged(identity, root);
@@ -65,7 +67,7 @@ public final class IdentityRules {
 
     static Refusal interrupted(Path root) {
         return Reason.WRONG_RESTORE.because(
-                "the restore into the data folder " + root + " was interrupted; run bin/restore again");
+                "the restore into the data directory " + root + " was interrupted; run bin/restore again");
     }
 
     /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
@@ -86,7 +88,7 @@ public final class IdentityRules {
         return Reason.REMOVED.because(self.nodeId() + " is no member any more: since the takeover of " + takeover.time()
                 + ", the cluster "
                 + self.clusterId() + " consists of " + successor.names()
-                + ". Its data folder may have writes after revision "
+                + ". Its data directory may have writes after revision "
                 + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
                 + root
                 + " (docs/takeover.md, \"What only the old site has\"). To bring the node back, first list the"

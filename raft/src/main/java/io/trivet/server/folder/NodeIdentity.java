@@ -12,7 +12,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the node that a data folder belongs to: the content of its {@code node.json}.
+ * Identifies the node that a data directory belongs to: the content of its {@code node.json}.
  *
  * @param nodeId the node's name in its cluster
  * @param clusterId the cluster

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The origin of a restored data folder, as text: {@code backup:DIGEST+BUMP@MEMBERS}, and {@code -tokens} behind the BUMP where the tokens were left out. MEMBERS is a digest of the members
+ * The origin of a restored data directory, as text: {@code backup:DIGEST+BUMP@MEMBERS}, and {@code -tokens} behind the BUMP where the tokens were left out. MEMBERS is a digest of the members
  * that it was restored for. They are in the restored Raft snapshot, which Raft trusts rather than the configuration. If
  * nodes were restored for different members, they would elect several leaders within one cluster.
  */

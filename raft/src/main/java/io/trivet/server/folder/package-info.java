@@ -1,5 +1,5 @@
 /**
- * A node's data folder: which node it belongs to, whether it may take part in the cluster, and the lock against a
+ * A node's data directory: which node it belongs to, whether it may take part in the cluster, and the lock against a
  * second process.
  */
 @NullMarked

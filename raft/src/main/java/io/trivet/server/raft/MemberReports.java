@@ -1,5 +1,6 @@
 package io.trivet.server.raft;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +11,8 @@ public interface MemberReports {
     /** Asks every member for its status; never fails. */
     CompletableFuture<ClusterStatus> status();
 
-    /** Asks a member of level 7 for its report; fails if none comes within two seconds. */
-    CompletableFuture<byte[]> ask(Member member);
+    /** Asks a member of level 7 for its report; fails if none comes by the deadline. */
+    CompletableFuture<byte[]> ask(Member member, Deadline deadline);
 
     /** Sets what gives this node's report. It must not block. */
     void answerWith(Supplier<CompletableFuture<byte[]>> report);

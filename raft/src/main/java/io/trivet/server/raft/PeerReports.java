@@ -9,13 +9,12 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Question;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Carries reports over the connections between members. */
 final class PeerReports implements MemberReports {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
     private static final Question<byte[]> REPORT = new Question<>(PeerRequest.Kind.METRICS, body -> body);
 
     private final RaftContext context;
@@ -32,8 +31,8 @@ final class PeerReports implements MemberReports {
     }
 
     @Override
-    public CompletableFuture<byte[]> ask(Member member) {
-        return context.transport().ask(member.raft(), REPORT, Deadline.after(TIMEOUT, context.scheduler()));
+    public CompletableFuture<byte[]> ask(Member member, Deadline deadline) {
+        return context.transport().ask(member.raft(), REPORT, deadline);
     }
 
     @Override

@@ -1,15 +1,18 @@
 package io.trivet.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.History.LeaderChange;
 import io.trivet.server.monitor.History.Point;
 import io.trivet.server.raft.MemberReports;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Responses;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,6 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Monitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
     private static final List<Measure> MEASURES = Stream.concat(
                     AlertRules.ALL.stream().flatMap(rule -> rule.condition().measures().stream()),
                     Stream.of(Figure.values()).flatMap(figure -> figure.measures().stream()))
@@ -109,15 +112,18 @@ public final class Monitor implements AutoCloseable {
 
     /** A member that gives no report has a gap in its figures. */
     private CompletableFuture<Void> collect(ClusterStatus status) {
-        Map<String, byte[]> reports = new ConcurrentHashMap<>(Map.of(self, report().encode()));
-        return CompletableFuture.allOf(status.members().stream()
-                        .filter(view ->
-                                Observation.reports(view) && !view.member().id().equals(self))
-                        .map(view -> cluster.ask(view.member())
-                                .thenAccept(bytes -> reports.put(view.member().id(), bytes))
-                                .exceptionally(silence -> null))
-                        .toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(() -> record(status, decode(reports)), thread.executor());
+        Map<String, byte[]> reports = new HashMap<>(Map.of(self, report().encode()));
+        List<NodeConfig.Member> others = status.members().stream()
+                .filter(view -> Observation.reports(view) && !view.member().id().equals(self))
+                .map(ClusterStatus.MemberView::member)
+                .toList();
+        return Responses.ofAll(others, Deadline.after(REPORT_TIMEOUT, scheduler), cluster::ask)
+                .thenAcceptAsync(
+                        found -> {
+                            found.received().forEach((member, bytes) -> reports.put(member.id(), bytes));
+                            record(status, decode(reports));
+                        },
+                        thread.executor());
     }
 
     private static Map<String, Report> decode(Map<String, byte[]> reports) {

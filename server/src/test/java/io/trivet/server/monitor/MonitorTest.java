@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.Settings;
@@ -138,7 +139,7 @@ class MonitorTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> ask(Member member) {
+        public CompletableFuture<byte[]> ask(Member member, Deadline deadline) {
             PlayedMember other = Map.of("a", a, "b", b, "c", c).get(member.id());
             other.asked++;
             return other.report.get();

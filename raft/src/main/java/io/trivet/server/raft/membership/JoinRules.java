@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If all members in the configuration are new and started with the same data, they form the cluster. The one with
  *       the smallest id decides, and the others follow it.
  *   <li>If there is a cluster and this node was added to it, the node joins.
- *   <li>If the cluster knows this node with another data folder, the node has lost its disk. It may have voted and
+ *   <li>If the cluster knows this node with another data directory, the node has lost its disk. It may have voted and
  *       acknowledged entries that it no longer knows (Ongaro's dissertation, 3.8, requires both to be persistent), so
  *       it is refused.
  * </ul>
@@ -81,7 +81,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         } else if (!self.origin().equals(NodeIdentity.EMPTY)) {
             throw Reason.WRONG_RESTORE.because(source.id() + " is part of a running cluster " + config.clusterId()
                     + ", but this node was restored from a backup: stop all nodes and restore all of them from the same"
-                    + " file, or start this one with an empty data folder");
+                    + " file, or start this one with an empty data directory");
         } else if (known == null) {
             return Step.waiting("waits to be added: the cluster of " + source.id() + " has no member " + self.nodeId()
                     + "; add it with this command, and with --observer if it is not to vote: bin/trivet member add "
@@ -101,8 +101,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     }
 
     /**
-     * Whether a member is this node, with this data folder. When a cluster has just been formed, only its formation has
-     * the data folders of its members.
+     * Whether a member is this node, with this data directory. When a cluster has just been formed, only its formation has
+     * the data directorys of its members.
      */
     private boolean isThis(@Nullable Member member) {
         return member != null
@@ -116,7 +116,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                         + " bin/trivet member replace " + config.nodeId() + endpoint(source)
                         + " --wait 0, and start the node";
         if (introduction.confirmed()) {
-            throw Reason.LOST_DIRECTORY.because("the data folder " + root + " is empty, but " + source.id()
+            throw Reason.LOST_DIRECTORY.because("the data directory " + root + " is empty, but " + source.id()
                     + " says that " + config.nodeId() + " is a member that has data: if " + remedy);
         }
         return "waits for a quorum: " + source.id()
@@ -195,7 +195,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     private static String otherOrigin(NodeConfig.Member member, NodeIdentity self, NodeIdentity other) {
         if (other.origin().equals(NodeIdentity.EMPTY)) {
             return "waits for " + member.id()
-                    + ", whose data folder is empty while this node was restored from a backup:"
+                    + ", whose data directory is empty while this node was restored from a backup:"
                     + " restore it from the same file";
         } else if (self.origin().equals(NodeIdentity.EMPTY)) {
             throw Reason.WRONG_RESTORE.because("this node is empty, but " + member.id()
@@ -240,7 +240,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 .count();
         throw Reason.OTHER_ADDRESS.because(
                 inPlace > members.size() / 2
-                        ? moved + "correct the configuration, or start with an empty data folder after: bin/trivet"
+                        ? moved + "correct the configuration, or start with an empty data directory after: bin/trivet"
                                 + " member replace " + own.id() + " --raft " + own.raft() + " --http "
                                 + own.http()
                         : moved

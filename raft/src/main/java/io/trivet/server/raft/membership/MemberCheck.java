@@ -15,7 +15,7 @@ final class MemberCheck {
     private MemberCheck() {}
 
     /**
-     * Notes in the data folder that the cluster has removed it, so that the node does not start again.
+     * Notes in the data directory that the cluster has removed it, so that the node does not start again.
      *
      * @return false when the node has left the cluster for another reason before, which stays noted
      */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * for each write and follower. Nothing may wait there: a synchronous call from that thread fails, but starts to
  * connect, and succeeds later.
  */
-final class JRaftRpcClient implements RpcClient {
+public final class JRaftRpcClient implements RpcClient {
     /** Less than what JRaft sends at once to a member that is behind, which is 1,024 entries or 512 KiB. */
     private static final int FEW_ENTRIES = 16;
 

@@ -151,7 +151,7 @@ public final class Snapshots {
     }
 
     /** Tells JRaft the files of a checkpoint that is in its place. */
-    private static void addFiles(SnapshotWriter writer, Path folder) throws IOException {
+    static void addFiles(SnapshotWriter writer, Path folder) throws IOException {
         for (Path file : Disk.list(folder)) {
             if (!writer.addFile(DataFiles.STORE + "/" + file.getFileName())) {
                 throw new IOException("the snapshot already has a file " + file.getFileName());

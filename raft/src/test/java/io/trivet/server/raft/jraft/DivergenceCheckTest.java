@@ -1,4 +1,4 @@
-package io.trivet.server.raft.peer;
+package io.trivet.server.raft.jraft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.ByteString;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.peer.EntryChecksum;
 import io.trivet.server.raft.peer.EntryChecksum.Of;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

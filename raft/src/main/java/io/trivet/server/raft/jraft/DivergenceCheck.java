@@ -1,10 +1,11 @@
-package io.trivet.server.raft.peer;
+package io.trivet.server.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.peer.EntryChecksum;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,10 @@
-package io.trivet.server.raft.peer;
+package io.trivet.server.raft.jraft;
 
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
+import io.trivet.server.raft.peer.JRaftRpcClient;
 
 /**
  * Makes JRaft use {@link JRaftRpcClient} to reach other members, instead of its default, bolt. JRaft finds this class
@@ -21,7 +22,7 @@ public final class RaftRpcFactory implements com.alipay.sofa.jraft.rpc.RaftRpcFa
         throw new UnsupportedOperationException("a node gives JRaft its JRaftRpcServer");
     }
 
-    /** Does nothing, since {@link MessageCodec} knows all messages. */
+    /** Does nothing, since {@code MessageCodec} knows all messages. */
     @Override
     public void registerProtobufSerializer(String className, Object... args) {}
 }
