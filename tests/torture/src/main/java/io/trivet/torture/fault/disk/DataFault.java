@@ -82,7 +82,8 @@ abstract class DataFault implements Fault {
         arguments.addAll(other.endpoint());
         Tool command = Tool.project(COMMAND, "bin/trivet", arguments.toArray(String[]::new));
         if (command.exitCode() != 0) {
-            System.out.println("  member replace is repeated: " + command.messages().strip());
+            System.out.println(
+                    "  member replace is repeated: " + command.messages().strip());
         }
         return command.exitCode() == 0;
     }
