@@ -26,7 +26,7 @@ class SabotageIT {
             any-token;              succeeded under lock/.* had lost
             departed-holders;       a lock stays held whose client has left
             extended-leases;        was still there .* after its time
-            fast-clock;             gone too early
+            fast-clock;             ended [0-9]+ ms early
             forgetful-nodes;        older than the revision .* that was asked for
             forgotten-outcomes;     was answered .*, and again
             list-mixes-revisions;   a list is wrong

@@ -66,7 +66,7 @@ class SimulationTest {
         Stream.of(RaftFiles.Fault.values()).forEach(fault -> expected.add("has a fault of its files: " + fault));
         try (Simulation faults = new Simulation(
                 List.of(new Simulation.Part(1, Faults::new), new Simulation.Part(20, () -> (run, random) -> {})))) {
-            for (long seed = 1; seed <= SEEDS && !expected.isEmpty(); seed++) {
+            for (long seed = 1; seed <= 1_000 && !expected.isEmpty(); seed++) {
                 assertEquals(
                         List.of(),
                         faults.run(
