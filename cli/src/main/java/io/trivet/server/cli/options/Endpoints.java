@@ -36,7 +36,7 @@ public final class Endpoints {
 
     private static final Duration ELECTION = Duration.ofSeconds(30);
 
-    /** For the first one of a JVM, on a machine that is busy. */
+    /** The first one of a JVM may take so long on a busy machine. With several nodes, the next is tried sooner. */
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
@@ -143,7 +143,7 @@ public final class Endpoints {
 
     /** A client of one of them, which asks it once. */
     public TrivetClient connectTo(URI node) {
-        return client(List.of(node)).repeats(false).connectTimeout(HANDSHAKE).build();
+        return client(List.of(node)).repeats(false).build();
     }
 
     /** Asks one node once, and gives its answer as it is. Cancelling the future ends the call. */
@@ -172,6 +172,9 @@ public final class Endpoints {
                         nodes.stream().map(URI::toString).toArray(String[]::new))
                 .inOrder()
                 .token(token());
+        if (nodes.size() == 1) {
+            builder.connectTimeout(HANDSHAKE);
+        }
         SSLContext tls = tls();
         return tls == null ? builder : builder.sslContext(tls);
     }

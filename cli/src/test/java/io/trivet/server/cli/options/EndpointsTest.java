@@ -6,15 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.client.TrivetClient;
 import io.trivet.client.http.Answer;
 import io.trivet.server.config.ConfigException;
 import io.trivet.testing.FreePorts;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +60,23 @@ class EndpointsTest {
         Answer answer =
                 command.endpoints.get(nobody, "/readyz", Duration.ofMinutes(1)).join();
         assertInstanceOf(ConnectException.class, answer.cause());
+    }
+
+    /** A handshake that is given up after the client's default of 2 s starts again, so a busy node would never finish one. */
+    @Test
+    @Tag("gate")
+    void when_theOnlyNodeIsSlowToShakeHands_then_theConnectionStaysOpen() throws IOException, ConfigException {
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Asking command = new Asking("https://127.0.0.1:" + node.getLocalPort());
+            new CommandLine(command).parseArgs();
+            try (TrivetClient client = command.endpoints.connect()) {
+                client.async().get("key", options -> {});
+                try (Socket connection = node.accept()) {
+                    connection.setSoTimeout(3_000);
+                    assertThrows(SocketTimeoutException.class, connection.getInputStream()::readAllBytes);
+                }
+            }
+        }
     }
 
     @ParameterizedTest
