@@ -198,9 +198,10 @@ final class Audit {
 
     /** That it notes what it should was seen with the changes. */
     private void auditHistory() {
-        require(
-                count(Family.HISTORY) == 2 * noted + supersededValues,
-                "its history notes changes that it does not have");
+        try (Cursor rows = view.rows(Family.HISTORY)) {
+            int count = rows.skip(Integer.MAX_VALUE);
+            require(count == 2 * noted + supersededValues, "its history notes changes that it does not have");
+        }
     }
 
     /** Reads them in the order of their files, and compares two sums: a look-up for each record would read the disk at random. */
@@ -227,16 +228,6 @@ final class Audit {
     private void read(byte[] bytes) {
         readBytes += bytes.length;
         progress.accept(readBytes);
-    }
-
-    private long count(Family family) {
-        long count = 0;
-        try (Cursor rows = view.rows(family)) {
-            for (; rows.hasRow(); rows.next()) {
-                count++;
-            }
-        }
-        return count;
     }
 
     private int distance(long revision) {

@@ -13,6 +13,7 @@ import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Meta;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -42,14 +43,14 @@ public final class Tokens {
     private @Nullable Accounts copy;
 
     public Tokens(Database database) {
-        try (Cursor rows = database.rows(Family.META, new byte[] {TOKEN}, new byte[] {TOKEN + 1})) {
+        try (Cursor rows = Meta.rows(database, TOKEN)) {
             for (; rows.hasRow(); rows.next()) {
                 byte[] row = rows.key();
                 String id = new String(row, 1, row.length - 1, StandardCharsets.UTF_8);
                 replace(id, Token.decode(id, rows.value()));
             }
         }
-        try (Cursor rows = database.rows(Family.META, new byte[] {ROLE}, new byte[] {ROLE + 1})) {
+        try (Cursor rows = Meta.rows(database, ROLE)) {
             for (; rows.hasRow(); rows.next()) {
                 Role role = Role.read(new ByteReader(ByteBuffer.wrap(rows.value()), "role"));
                 replaceRole(role.name(), role);
@@ -64,13 +65,8 @@ public final class Tokens {
         }
     }
 
-    private static byte[] row(String id) {
-        return row(TOKEN, id);
-    }
-
     private static byte[] row(byte kind, String id) {
-        byte[] name = id.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(1 + name.length).put(kind).put(name).array();
+        return Meta.rowKey(kind, id.getBytes(StandardCharsets.UTF_8));
     }
 
     private void replace(String id, @Nullable Token token) {
@@ -140,13 +136,13 @@ public final class Tokens {
             return false;
         }
         replace(token.id(), token);
-        batch.put(Family.META, row(token.id()), token.encode());
+        batch.put(Family.META, row(TOKEN, token.id()), token.encode());
         return true;
     }
 
     public void remove(Batch batch, String id) {
         replace(id, null);
-        batch.delete(Family.META, row(id));
+        batch.delete(Family.META, row(TOKEN, id));
     }
 
     /** Removes those whose time is over. */

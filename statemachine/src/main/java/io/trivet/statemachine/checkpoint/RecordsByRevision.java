@@ -4,7 +4,6 @@ import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Tokens;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.expiry.ExpiryRows;
-import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
@@ -22,7 +21,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -32,7 +30,6 @@ import java.util.function.Supplier;
 public final class RecordsByRevision implements AutoCloseable {
     private static final StoreOptions SMALL = new StoreOptions(8 << 20, 1 << 20, 16 << 20);
     private static final int BATCH_BYTES = 4 << 20;
-    private static final int LEASES_AT_ONCE = 1_000;
     private static final int KEY_START = Long.BYTES + Integer.BYTES;
 
     private final Database store;
@@ -98,22 +95,19 @@ public final class RecordsByRevision implements AutoCloseable {
                 }
                 byte[] place = concat(Keys.change(record.modRevision(), record.ordinal()), rows.key());
                 long lease = expiry == null ? record.lease() : madeLease;
-                batch.put(Family.CHANGES, place, concat(number(lease), row));
+                batch.put(Family.CHANGES, place, concat(Keys.number(lease), row));
                 writeIfFull(batch);
             }
-            List<Lease> page = ExpiryRows.leases(view, 0, LEASES_AT_ONCE);
-            for (;
-                    !page.isEmpty();
-                    page = ExpiryRows.leases(view, page.get(page.size() - 1).id(), LEASES_AT_ONCE)) {
-                page.forEach(lease -> putLease(batch, lease.id(), lease.expiry().ttlMillis()));
+            ExpiryRows.forEachLease(view, lease -> {
+                putLease(batch, lease.id(), lease.expiry().ttlMillis());
                 writeIfFull(batch);
-            }
+            });
             sorted.write(batch);
         }
     }
 
     private static void putLease(Batch batch, long id, long ttlMillis) {
-        batch.put(Family.META, number(id), number(ttlMillis));
+        batch.put(Family.META, Keys.number(id), Keys.number(ttlMillis));
     }
 
     private void writeIfFull(Batch batch) {
@@ -121,10 +115,6 @@ public final class RecordsByRevision implements AutoCloseable {
             sorted.write(batch);
             batch.reset();
         }
-    }
-
-    private static byte[] number(long value) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
     private static byte[] concat(byte[] first, byte[] second) {

@@ -6,15 +6,14 @@ import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Checks that the rows of {@link ExpiryRows} are those that the current records and the leases need. One thread, once. */
 public final class ExpiryAudit {
-    private static final int PAGE = 1_000;
 
     private final View view;
     private final boolean hasAllLocks;
@@ -53,33 +52,26 @@ public final class ExpiryAudit {
 
     /** @throws StoreException when there is a lease that does not agree with its records, or anything that none needs */
     public void requireNothingElse() {
-        long behind = 0;
-        for (List<Lease> page = ExpiryRows.leases(view, 0, PAGE); !page.isEmpty(); ) {
-            for (Lease lease : page) {
-                behind = lease.id();
-                due++;
-                Size size = sizes.remove(behind);
-                boolean agrees = new Size(lease.keys(), lease.bytes()).equals(size == null ? new Size(0, 0) : size)
-                        && isDue(ExpiryRows.dueKey(lease.expiry(), behind), lease.expiry());
-                require(agrees, "a lease does not agree with its records");
-            }
-            page = ExpiryRows.leases(view, behind, PAGE);
-        }
+        ExpiryRows.forEachLease(view, this::requireAgrees);
         require(sizes.isEmpty(), "a record has a lease that has ended");
-        require(count(ExpiryRows.allDue()) == due, "it ends what it does not have");
-        require(count(ExpiryRows.allKeys()) == leased, "a lease has a record that is not there");
+        require(count(ExpiryRows.DUE) == due, "it ends what it does not have");
+        require(count(ExpiryRows.KEY_OF_LEASE) == leased, "a lease has a record that is not there");
         require(LockIndex.hasOnlyLocks(view), "the index of locks has a key that is none");
         LockWaiters.audit(view);
     }
 
-    private long count(byte[] prefix) {
-        long count = 0;
-        try (Cursor rows = view.rows(Family.META, prefix, new byte[] {(byte) (prefix[0] + 1)})) {
-            for (; rows.hasRow(); rows.next()) {
-                count++;
-            }
+    private void requireAgrees(Lease lease) {
+        due++;
+        Size size = sizes.remove(lease.id());
+        boolean agrees = new Size(lease.keys(), lease.bytes()).equals(size == null ? new Size(0, 0) : size)
+                && isDue(ExpiryRows.dueKey(lease.expiry(), lease.id()), lease.expiry());
+        require(agrees, "a lease does not agree with its records");
+    }
+
+    private long count(byte kind) {
+        try (Cursor rows = Meta.rows(view, kind)) {
+            return rows.skip(Integer.MAX_VALUE);
         }
-        return count;
     }
 
     private static void require(boolean agrees, String problem) {

@@ -8,12 +8,15 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.Keys;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowSource;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +33,9 @@ public final class ExpiryRows {
     static final byte[] TIME = {'t', 'i', 'm', 'e'};
     static final byte[] LAST_LEASE = {'l', 'e', 'a', 's', 'e'};
 
-    private static final byte DUE = 3;
+    static final byte DUE = 3;
     private static final byte LEASE = 4;
-    private static final byte KEY_OF_LEASE = 5;
+    static final byte KEY_OF_LEASE = 5;
 
     private static final byte RECORD = 0;
     private static final byte WHOLE_LEASE = 1;
@@ -61,32 +64,22 @@ public final class ExpiryRows {
 
     private ExpiryRows() {}
 
-    /** What the rows begin with that say when what is due. */
-    static byte[] allDue() {
-        return new byte[] {DUE};
-    }
-
-    /** What the rows begin with that name the keys of leases. */
-    static byte[] allKeys() {
-        return new byte[] {KEY_OF_LEASE};
-    }
-
-    /** Behind all rows from {@link #allDue} on that are about what ends. */
-    static byte[] end() {
-        return new byte[] {KEY_OF_LEASE + 1};
+    /** The rows about what ends from one of them on; null for the first. */
+    static Cursor all(RowSource rows, byte @Nullable [] from) {
+        return rows.rows(Family.META, from == null ? new byte[] {DUE} : from, new byte[] {KEY_OF_LEASE + 1});
     }
 
     /** The key of the record that one of these rows is about; null if it is about a lease. */
     static byte @Nullable [] recordKey(byte[] rowKey) {
         if (rowKey[0] == KEY_OF_LEASE) {
-            return Arrays.copyOfRange(rowKey, 1 + Long.BYTES, rowKey.length);
+            return leasedKey(rowKey);
         }
         boolean isRecord = rowKey[0] == DUE && rowKey[SUBJECT_AT - 1] == RECORD;
         return isRecord ? Arrays.copyOfRange(rowKey, SUBJECT_AT, rowKey.length) : null;
     }
 
     static byte[] lease(long id) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put(LEASE).putLong(id).array();
+        return Meta.rowKey(LEASE, id);
     }
 
     static byte[] keyOfLease(long id, byte[] key) {
@@ -97,15 +90,17 @@ public final class ExpiryRows {
                 .array();
     }
 
+    /** The reverse of {@link #keyOfLease}. */
+    private static byte[] leasedKey(byte[] rowKey) {
+        return Arrays.copyOfRange(rowKey, 1 + Long.BYTES, rowKey.length);
+    }
+
     static byte[] dueKey(ExpiryTime expiry, byte[] key) {
         return dueKey(expiry.deadline(), RECORD, key);
     }
 
     static byte[] dueKey(ExpiryTime expiry, long lease) {
-        return dueKey(
-                expiry.deadline(),
-                WHOLE_LEASE,
-                ByteBuffer.allocate(Long.BYTES).putLong(lease).array());
+        return dueKey(expiry.deadline(), WHOLE_LEASE, Keys.number(lease));
     }
 
     private static byte[] dueKey(long deadline, byte kind, byte[] subject) {
@@ -118,7 +113,7 @@ public final class ExpiryRows {
     }
 
     static byte[] ttl(ExpiryTime expiry) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(expiry.ttlMillis()).array();
+        return Keys.number(expiry.ttlMillis());
     }
 
     /** A lease, null when there is none with this id. */
@@ -138,20 +133,28 @@ public final class ExpiryRows {
         return leases;
     }
 
-    /** The keys of a lease from one on, in their order, as many as wanted. */
-    public static List<byte[]> keys(View view, long lease, byte[] start, int most) {
-        KeyRange range = KeyRange.ofPrefix(keyOfLease(lease, new byte[0]));
-        try (Cursor rows = view.rows(Family.META, keyOfLease(lease, start), range.end())) {
-            return keys(rows, most);
+    /** Passes all leases to a visitor, in the order of their ids. */
+    public static void forEachLease(View view, Consumer<Lease> visitor) {
+        try (Cursor rows = Meta.rows(view, LEASE)) {
+            for (; rows.hasRow(); rows.next()) {
+                visitor.accept(Lease.decode(ByteBuffer.wrap(rows.key()).getLong(1), rows.value()));
+            }
         }
     }
 
-    static List<byte[]> keys(Cursor rows, int most) {
+    /** The keys of a lease from one on, in their order, as many as wanted. */
+    public static List<byte[]> keys(RowSource source, long lease, byte[] start, int most) {
         List<byte[]> keys = new ArrayList<>();
-        for (; rows.hasRow() && keys.size() < most; rows.next()) {
-            keys.add(Arrays.copyOfRange(rows.key(), 1 + Long.BYTES, rows.key().length));
+        try (Cursor rows = keyRows(source, lease, start)) {
+            for (; rows.hasRow() && keys.size() < most; rows.next()) {
+                keys.add(leasedKey(rows.key()));
+            }
         }
         return keys;
+    }
+
+    private static Cursor keyRows(RowSource rows, long lease, byte[] start) {
+        return rows.rows(Family.META, keyOfLease(lease, start), KeyRange.behindPrefix(Meta.rowKey(KEY_OF_LEASE, lease)));
     }
 
     /** Takes the keys of leases. */
@@ -163,12 +166,10 @@ public final class ExpiryRows {
 
     /** Passes the keys of all leases to a visitor; returns false when that has stopped it. */
     public static boolean visitKeysOfLeases(View view, KeyVisitor visitor) {
-        try (Cursor rows = view.rows(Family.META, allKeys(), new byte[] {KEY_OF_LEASE + 1})) {
+        try (Cursor rows = Meta.rows(view, KEY_OF_LEASE)) {
             for (; rows.hasRow(); rows.next()) {
                 byte[] row = rows.key();
-                if (!visitor.visit(
-                        Arrays.copyOfRange(row, 1 + Long.BYTES, row.length),
-                        ByteBuffer.wrap(row).getLong(1))) {
+                if (!visitor.visit(leasedKey(row), ByteBuffer.wrap(row).getLong(1))) {
                     return false;
                 }
             }
@@ -183,7 +184,7 @@ public final class ExpiryRows {
      */
     public static boolean visitKeysWithTtl(View view, long maxLeases, Predicate<byte[]> visitor) {
         long leases = 0;
-        try (Cursor rows = view.rows(Family.META, allDue(), new byte[] {DUE + 1})) {
+        try (Cursor rows = Meta.rows(view, DUE)) {
             for (; rows.hasRow(); rows.next()) {
                 byte[] row = rows.key();
                 boolean goesOn = row[SUBJECT_AT - 1] == WHOLE_LEASE
@@ -214,10 +215,9 @@ public final class ExpiryRows {
 
     /** Whether each key of a lease lies in one of the ranges. Takes a step for each range at most, however many keys there are. */
     public static boolean areKeysWithin(View view, long lease, List<KeyRange> ranges) {
-        KeyRange all = KeyRange.ofPrefix(keyOfLease(lease, new byte[0]));
-        try (Cursor rows = view.rows(Family.META, all.start(), all.end())) {
+        try (Cursor rows = keyRows(view, lease, new byte[0])) {
             while (rows.hasRow()) {
-                byte[] key = Arrays.copyOfRange(rows.key(), 1 + Long.BYTES, rows.key().length);
+                byte[] key = leasedKey(rows.key());
                 KeyRange range = ranges.stream()
                         .filter(one -> one.contains(key))
                         .findFirst()
@@ -260,7 +260,7 @@ public final class ExpiryRows {
         List<Long> leases = new ArrayList<>();
         long next = Long.MAX_VALUE;
         long keyBytes = 0;
-        try (Cursor rows = view.rows(Family.META, allDue(), new byte[] {DUE + 1})) {
+        try (Cursor rows = Meta.rows(view, DUE)) {
             for (; rows.hasRow(); rows.next()) {
                 byte[] row = rows.key();
                 long deadline = ByteBuffer.wrap(row).getLong(1);

@@ -2,18 +2,16 @@ package io.trivet.statemachine.expiry;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
-import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.storage.ClusterTime;
-import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +38,7 @@ public final class Leases {
     public Leases(Database database) {
         this.database = database;
         this.time = ClusterTime.decode(database.get(Family.META, ExpiryRows.TIME));
-        byte[] last = database.get(Family.META, ExpiryRows.LAST_LEASE);
-        this.lastLease = last == null ? 0 : ByteBuffer.wrap(last).getLong();
+        this.lastLease = Meta.number(database, ExpiryRows.LAST_LEASE, 0);
     }
 
     public ClusterTime time() {
@@ -126,22 +123,15 @@ public final class Leases {
         while (lease(lastLease) != null) { // a client has chosen this id
             lastLease++;
         }
-        putLastLease(batch);
+        Meta.putNumber(batch, ExpiryRows.LAST_LEASE, lastLease);
         return lastLease;
-    }
-
-    private void putLastLease(Batch batch) {
-        batch.put(
-                Family.META,
-                ExpiryRows.LAST_LEASE,
-                ByteBuffer.allocate(Long.BYTES).putLong(lastLease).array());
     }
 
     /** Has a store give none of the ids that the old cluster gave after this state, also where a leader's clock was wrong. */
     public void skipIds(Batch batch) {
         if (lastLease != 0) {
             lastLease += SKIPPED_LEASES;
-            putLastLease(batch);
+            Meta.putNumber(batch, ExpiryRows.LAST_LEASE, lastLease);
         }
     }
 
@@ -177,10 +167,7 @@ public final class Leases {
 
     /** The keys of a lease, as they are in the database. */
     public List<byte[]> keys(Lease lease) {
-        KeyRange range = KeyRange.ofPrefix(ExpiryRows.keyOfLease(lease.id(), new byte[0]));
-        try (Cursor rows = database.rows(Family.META, range.start(), range.end())) {
-            return ExpiryRows.keys(rows, Integer.MAX_VALUE);
-        }
+        return ExpiryRows.keys(database, lease.id(), new byte[0], Integer.MAX_VALUE);
     }
 
     /** Follows a change of a key's record. */

@@ -7,6 +7,7 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.RowSource;
 import java.nio.ByteBuffer;
@@ -40,21 +41,21 @@ public final class LockIndex {
     /** Follows a change of a key's record. */
     public static void replaced(Batch batch, byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
         if (isLock(before) && !isLock(after)) {
-            batch.delete(Family.META, rowKey(LOCK, key));
+            batch.delete(Family.META, Meta.rowKey(LOCK, key));
         }
         if (queueLease(key, before) != 0 && queueLease(key, after) == 0) {
-            batch.delete(Family.META, rowKey(QUEUE_KEY, key));
+            batch.delete(Family.META, Meta.rowKey(QUEUE_KEY, key));
         }
         add(batch, key, after); // also if it was a lock before, which the index may lack
     }
 
     private static void add(Batch batch, byte[] key, byte @Nullable [] row) {
         if (isLock(row)) {
-            batch.put(Family.META, rowKey(LOCK, key), NONE);
+            batch.put(Family.META, Meta.rowKey(LOCK, key), NONE);
         }
         long lease = queueLease(key, row);
         if (lease != 0) {
-            batch.put(Family.META, rowKey(QUEUE_KEY, key), number(lease));
+            Meta.putNumber(batch, Meta.rowKey(QUEUE_KEY, key), lease);
         }
     }
 
@@ -83,7 +84,7 @@ public final class LockIndex {
         if (from != null && from.length == 0) {
             return;
         }
-        try (Cursor rows = database.rows(Family.META, from == null ? ExpiryRows.allDue() : from, ExpiryRows.end())) {
+        try (Cursor rows = ExpiryRows.all(database, from)) {
             long bytes = 0;
             for (int seen = 0; rows.hasRow() && seen < MAX_STEP_ROWS && bytes < MAX_STEP_BYTES; seen++, rows.next()) {
                 byte[] key = ExpiryRows.recordKey(rows.key());
@@ -118,8 +119,8 @@ public final class LockIndex {
 
     private static boolean visit(View view, byte kind, KeyRange keys, BiPredicate<byte[], byte[]> visitor) {
         byte[] end = keys.end();
-        byte[] before = end == null ? new byte[] {(byte) (kind + 1)} : rowKey(kind, end);
-        try (Cursor rows = view.rows(Family.META, rowKey(kind, keys.start()), before)) {
+        byte[] before = end == null ? new byte[] {(byte) (kind + 1)} : Meta.rowKey(kind, end);
+        try (Cursor rows = view.rows(Family.META, Meta.rowKey(kind, keys.start()), before)) {
             for (; rows.hasRow(); rows.next()) {
                 if (!visitor.test(Arrays.copyOfRange(rows.key(), 1, rows.key().length), rows.value())) {
                     return false;
@@ -131,8 +132,8 @@ public final class LockIndex {
 
     /** Whether it has the rows that a record needs. */
     static boolean has(View view, byte[] key, byte[] row) {
-        return (!isLock(row) || view.get(Family.META, rowKey(LOCK, key)) != null)
-                && (queueLease(key, row) == 0 || view.get(Family.META, rowKey(QUEUE_KEY, key)) != null);
+        return (!isLock(row) || view.get(Family.META, Meta.rowKey(LOCK, key)) != null)
+                && (queueLease(key, row) == 0 || view.get(Family.META, Meta.rowKey(QUEUE_KEY, key)) != null);
     }
 
     /** Whether each of its rows has its record. */
@@ -140,13 +141,5 @@ public final class LockIndex {
         return visitLocks(view, KeyRange.ALL, key -> isLock(view.get(Family.LATEST, key)))
                 && visitQueueKeys(
                         view, KeyRange.ALL, (key, lease) -> queueLease(key, view.get(Family.LATEST, key)) == lease);
-    }
-
-    private static byte[] rowKey(byte kind, byte[] key) {
-        return ByteBuffer.allocate(1 + key.length).put(kind).put(key).array();
-    }
-
-    private static byte[] number(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 }

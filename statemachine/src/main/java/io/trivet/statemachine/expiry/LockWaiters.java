@@ -12,6 +12,7 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowSource;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -88,9 +89,8 @@ public final class LockWaiters {
     public record Next(LockRequest request, ExpiryTime expiry) {}
 
     public LockWaiters(Database database) {
-        byte[] row = database.get(Family.META, LAST);
-        last = row == null ? 0 : ByteBuffer.wrap(row).getLong();
-        try (Cursor rows = database.rows(Family.META, new byte[] {WAITER}, new byte[] {WAITER + 1})) {
+        last = Meta.number(database, LAST, 0);
+        try (Cursor rows = Meta.rows(database, WAITER)) {
             for (; rows.hasRow(); rows.next()) {
                 Stored stored = read(database, rows);
                 enqueue(stored.key(), stored.waiter());
@@ -104,7 +104,7 @@ public final class LockWaiters {
     /** Reads the waiter at which a cursor stands. */
     private static Stored read(RowSource source, Cursor rows) {
         long number = ByteBuffer.wrap(rows.key()).getLong(1);
-        byte[] heard = source.get(Family.META, row(HEARD, number));
+        byte[] heard = source.get(Family.META, Meta.rowKey(HEARD, number));
         if (heard == null) {
             throw new StoreException("the store contradicts itself: nothing was heard of who waits for a lock");
         }
@@ -119,16 +119,6 @@ public final class LockWaiters {
                 ByteBuffer.wrap(heard).getLong());
         in.end();
         return new Stored(key, waiter);
-    }
-
-    private static byte[] key(byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), WHAT);
-        in.version(VERSION);
-        return in.key();
-    }
-
-    private static byte[] row(byte kind, long number) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put(kind).putLong(number).array();
     }
 
     private void enqueue(byte[] key, Waiter waiter) {
@@ -167,8 +157,8 @@ public final class LockWaiters {
         last++;
         enqueue(key, waiter);
         write(batch, key, waiter);
-        batch.put(Family.META, row(HEARD, last), number(waiter.heardAt));
-        batch.put(Family.META, LAST, number(last));
+        Meta.putNumber(batch, Meta.rowKey(HEARD, last), waiter.heardAt);
+        Meta.putNumber(batch, LAST, last);
         return true;
     }
 
@@ -180,11 +170,7 @@ public final class LockWaiters {
         if (waiter.token != null) {
             waiter.token.write(out);
         }
-        batch.put(Family.META, row(WAITER, waiter.number), out.toBytes());
-    }
-
-    private static byte[] number(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        batch.put(Family.META, Meta.rowKey(WAITER, waiter.number), out.toBytes());
     }
 
     /** Notes that a request still waits; returns whether it has a place. */
@@ -197,7 +183,7 @@ public final class LockWaiters {
             return false;
         }
         waiter.heardAt = time.millis();
-        batch.put(Family.META, row(HEARD, waiter.number), number(waiter.heardAt));
+        Meta.putNumber(batch, Meta.rowKey(HEARD, waiter.number), waiter.heardAt);
         return true;
     }
 
@@ -223,8 +209,8 @@ public final class LockWaiters {
     }
 
     private boolean forget(Batch batch, Waiter waiter) {
-        batch.delete(Family.META, row(WAITER, waiter.number));
-        batch.delete(Family.META, row(HEARD, waiter.number));
+        batch.delete(Family.META, Meta.rowKey(WAITER, waiter.number));
+        batch.delete(Family.META, Meta.rowKey(HEARD, waiter.number));
         waiters--;
         bytes -= waiter.bytes;
         return true;
@@ -270,7 +256,7 @@ public final class LockWaiters {
      */
     public static boolean visitWaiting(
             View view, ClusterTime time, Predicate<TokenVersion> isCurrent, Visitor visitor) {
-        try (Cursor rows = view.rows(Family.META, new byte[] {WAITER}, new byte[] {WAITER + 1})) {
+        try (Cursor rows = Meta.rows(view, WAITER)) {
             for (; rows.hasRow(); rows.next()) {
                 Stored stored = read(view, rows);
                 Waiter waiter = stored.waiter();
@@ -284,9 +270,9 @@ public final class LockWaiters {
 
     /** @throws StoreException when a request waits for a lock that is free */
     static void audit(View view) {
-        try (Cursor rows = view.rows(Family.META, new byte[] {WAITER}, new byte[] {WAITER + 1})) {
+        try (Cursor rows = Meta.rows(view, WAITER)) {
             for (; rows.hasRow(); rows.next()) {
-                if (view.get(Family.LATEST, key(rows.value())) == null) {
+                if (view.get(Family.LATEST, read(view, rows).key()) == null) {
                     throw new StoreException("the store contradicts itself: somebody waits for a lock that is free");
                 }
             }

@@ -6,6 +6,7 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Meta;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -102,7 +103,7 @@ public final class KeptOutcomes {
     public @Nullable Kept find(byte[] key, long now) {
         Kept kept = unwritten.get(ByteBuffer.wrap(key));
         if (kept == null) {
-            byte[] row = database.get(Family.META, rowKey(BY_KEY, key));
+            byte[] row = database.get(Family.META, Meta.rowKey(BY_KEY, key));
             kept = row == null ? null : decode(row);
         }
         return kept == null || kept.number() < first || now - kept.millis() > MAX_AGE_MILLIS ? null : kept;
@@ -110,7 +111,7 @@ public final class KeptOutcomes {
 
     /** Whether a key has an outcome in the database, perhaps one that is too old. Any thread. */
     public static boolean mayHave(Database database, byte[] key) {
-        return database.get(Family.META, rowKey(BY_KEY, key)) != null;
+        return database.get(Family.META, Meta.rowKey(BY_KEY, key)) != null;
     }
 
     private Kept decode(byte[] row) {
@@ -134,7 +135,7 @@ public final class KeptOutcomes {
         KeptRow place = new KeptRow(now, size + key.length + outcome.length, key);
         batch.put(
                 Family.META,
-                rowKey(BY_KEY, key),
+                Meta.rowKey(BY_KEY, key),
                 new ByteWriter(64 + outcome.length)
                         .unsignedByte(version)
                         .number(kept.number())
@@ -144,7 +145,7 @@ public final class KeptOutcomes {
                         .toBytes());
         batch.put(
                 Family.META,
-                rowKey(BY_NUMBER, number(kept.number())),
+                Meta.rowKey(BY_NUMBER, kept.number()),
                 new ByteWriter(32 + key.length)
                         .unsignedByte(version)
                         .number(now)
@@ -180,9 +181,9 @@ public final class KeptOutcomes {
         }
         Kept kept = find(oldest.key(), oldest.millis());
         if (kept != null && kept.number() == first) { // or the key was used again
-            batch.delete(Family.META, rowKey(BY_KEY, oldest.key()));
+            batch.delete(Family.META, Meta.rowKey(BY_KEY, oldest.key()));
         }
-        batch.delete(Family.META, rowKey(BY_NUMBER, number(first)));
+        batch.delete(Family.META, Meta.rowKey(BY_NUMBER, first));
         bytes -= oldest.bytes();
         first++;
         return true;
@@ -193,7 +194,7 @@ public final class KeptOutcomes {
         if (place != null) {
             return place;
         }
-        byte[] row = database.get(Family.META, rowKey(BY_NUMBER, number(number)));
+        byte[] row = database.get(Family.META, Meta.rowKey(BY_NUMBER, number));
         if (row == null) {
             return null;
         }
@@ -222,13 +223,5 @@ public final class KeptOutcomes {
     /** When the oldest came, by the same clock as that of {@link #find}; negative without any. Any thread. */
     public long oldestMillis() {
         return oldestMillis;
-    }
-
-    private static byte[] number(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-    }
-
-    private static byte[] rowKey(byte kind, byte[] name) {
-        return ByteBuffer.allocate(1 + name.length).put(kind).put(name).array();
     }
 }

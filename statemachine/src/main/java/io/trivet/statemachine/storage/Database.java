@@ -295,6 +295,7 @@ public final class Database implements RowSource, AutoCloseable {
     }
 
     /** The rows from a key on and before another as they are now. For the thread that writes, which must not until it is done with them. */
+    @Override
     public Cursor rows(Family family, byte[] from, byte @Nullable [] before) {
         checkOpen();
         return new Cursor(this, family, scans(family, null, true), from, before, rocks.getLatestSequenceNumber());
@@ -543,7 +544,7 @@ public final class Database implements RowSource, AutoCloseable {
             return rows(family, new byte[0], null);
         }
 
-        /** The rows from a key on and before another, null for no end. */
+        @Override
         public Cursor rows(Family family, byte[] from, byte @Nullable [] before) {
             return cursor(family, from, before, true);
         }

@@ -42,6 +42,11 @@ public final class Keys {
                 .array();
     }
 
+    /** A number as a row's key or value. */
+    public static byte[] number(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
     /** Where {@code history} notes, in the order of revisions, which key a noted change is about. No key's rows begin like it. */
     public static byte[] note(long revision) {
         return note(revision, 0);

@@ -35,6 +35,30 @@ public final class Meta {
         return name.getBytes(StandardCharsets.US_ASCII);
     }
 
+    /** The key of one of the rows of a kind. */
+    public static byte[] rowKey(byte kind, byte[] name) {
+        return ByteBuffer.allocate(1 + name.length).put(kind).put(name).array();
+    }
+
+    public static byte[] rowKey(byte kind, long number) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put(kind).putLong(number).array();
+    }
+
+    /** All rows of a kind. */
+    public static Cursor rows(RowSource rows, byte kind) {
+        return rows.rows(Family.META, new byte[] {kind}, new byte[] {(byte) (kind + 1)});
+    }
+
+    public static void putNumber(Batch batch, byte[] rowKey, long number) {
+        batch.put(Family.META, rowKey, Keys.number(number));
+    }
+
+    /** @param absent the result where there is no such row */
+    public static long number(RowSource rows, byte[] rowKey, long absent) {
+        byte[] row = rows.get(Family.META, rowKey);
+        return row == null ? absent : ByteBuffer.wrap(row).getLong();
+    }
+
     public static void initialize(Batch batch, String clusterId) {
         putLevel(batch, Level.OLDEST);
         putCluster(batch, clusterId);
@@ -79,10 +103,7 @@ public final class Meta {
 
     /** Notes that {@code changes} has all changes of the compacted revision, if without the records before them. There may be none. */
     public static void putRecalled(Batch batch, long compactedRevision) {
-        batch.put(
-                Family.META,
-                RECALLED,
-                ByteBuffer.allocate(Long.BYTES).putLong(compactedRevision).array());
+        putNumber(batch, RECALLED, compactedRevision);
     }
 
     /** Has a batch forget the whole history. */
@@ -95,8 +116,7 @@ public final class Meta {
 
     /** The revision that {@link #putRecalled} has noted, which may be compacted since; -1 for none. */
     public static long recalled(RowSource rows) {
-        byte[] row = rows.get(Family.META, RECALLED);
-        return row == null ? -1 : ByteBuffer.wrap(row).getLong();
+        return number(rows, RECALLED, -1);
     }
 
     public static void putState(Batch batch, StoreState state) {

@@ -37,15 +37,11 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
 
     /** The revision at which the last migration was finished; 0 if it was not, or there was none. */
     public static long finishedAt(RowSource rows) {
-        byte[] row = rows.get(Family.META, FINISHED);
-        return row == null ? 0 : ByteBuffer.wrap(row).getLong();
+        return Meta.number(rows, FINISHED, 0);
     }
 
     public static void putFinished(Batch batch, long revision) {
-        batch.put(
-                Family.META,
-                FINISHED,
-                ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
+        Meta.putNumber(batch, FINISHED, revision);
     }
 
     /** Whether records may change without a new revision. */

@@ -10,6 +10,9 @@ public interface RowSource {
     /** The last row from a key on and up to another, null when there is none. */
     @Nullable Row lastRow(Family family, byte[] from, byte[] upTo);
 
+    /** The rows from a key on and before another, null for no end. */
+    Cursor rows(Family family, byte[] from, byte @Nullable [] before);
+
     /** A row as it is stored. */
     record Row(byte[] key, byte[] value) {}
 }
