@@ -23,13 +23,12 @@ final class AccountChanges {
 
     /** The proposer has decided by all accounts that it is right, so none may have changed since. */
     Outcome change(Command.ChangeAccounts command, long index) {
-        long revision = pending.state().revision();
         if (command.revision() != tokens.revision()) {
-            return new Outcome.NotPossible(revision, Reason.ACCOUNTS_CHANGED, 0);
+            return pending.rejected(Reason.ACCOUNTS_CHANGED);
         } else if (!change(command.change(), index)) {
-            return new Outcome.NotPossible(revision, Reason.TOO_MANY_TOKENS, 0);
+            return pending.rejected(Reason.TOO_MANY_TOKENS);
         }
-        return new Outcome.TokenWritten(revision);
+        return new Outcome.TokenWritten(pending.state().revision());
     }
 
     /** Returns false when there is no room for it. */

@@ -25,7 +25,6 @@ import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.StoreState;
-import io.trivet.statemachine.storage.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -193,7 +192,7 @@ final class Applier {
 
     private static Outcome authorize(Write write, long index, ApplyBatch pending) {
         if (!pending.useToken(write)) {
-            return new Outcome.NotPossible(pending.state().revision(), Reason.TOKEN_CHANGED, 0);
+            return pending.rejected(Reason.TOKEN_CHANGED);
         }
         return once(write, index, pending);
     }
@@ -233,17 +232,17 @@ final class Applier {
         boolean isLost = command instanceof Command.Lock lock
                 && before instanceof Outcome.Locked locked
                 && !pending.locking().isHeld(lock.key(), locked.fencingToken());
-        return isLost ? new Outcome.NotPossible(revision, Reason.LOCK_LOST, 0) : new Outcome.Replayed(revision, before);
+        return isLost ? pending.rejected(Reason.LOCK_LOST) : new Outcome.Replayed(revision, before);
     }
 
     private static Outcome underLock(Write write, long index, ApplyBatch pending) {
         HeldLock lock = write.lock();
         if (pending.isMigrating() && changesRecords(write.command())) {
-            return new Outcome.NotPossible(pending.state().revision(), Reason.MIGRATING, 0);
+            return pending.rejected(Reason.MIGRATING);
         }
         return lock == null || pending.locking().isHeld(lock.key(), lock.fencingToken())
                 ? execute(write.command(), index, pending)
-                : new Outcome.NotPossible(pending.state().revision(), Reason.LOCK_LOST, 0);
+                : pending.rejected(Reason.LOCK_LOST);
     }
 
     /** Whether a client would change records or leases with it. */
@@ -273,12 +272,12 @@ final class Applier {
             return pending.locking().keepWaiting(keep);
         } else if (command instanceof Command.GrantLease grant) {
             return grant.lease() != 0 && pending.leases().lease(grant.lease()) != null
-                    ? new Outcome.NotPossible(pending.state().revision(), Reason.LEASE_EXISTS, 0)
+                    ? pending.rejected(Reason.LEASE_EXISTS)
                     : leased(pending.grantLease(grant), pending);
         } else if (command instanceof Command.RenewLease renew) {
             Lease lease = pending.leases().lease(renew.lease());
             return lease == null
-                    ? new Outcome.NotPossible(pending.state().revision(), Reason.LEASE_NOT_FOUND, 0)
+                    ? pending.rejected(Reason.LEASE_NOT_FOUND)
                     : leased(pending.leases().renew(pending.batch(), lease), pending);
         } else if (command instanceof Command.EndLease end) {
             return new Expiration(pending).end(end.lease());
@@ -314,7 +313,7 @@ final class Applier {
     }
 
     private static Outcome put(Command.Put put, ApplyBatch pending) {
-        long modRevision = modRevision(pending.current(put.key()));
+        long modRevision = pending.modRevision(put.key());
         if (!put.condition().holds(modRevision)) {
             return new Outcome.ConditionFailed(pending.state().revision(), modRevision);
         }
@@ -336,7 +335,7 @@ final class Applier {
     }
 
     private static Outcome delete(Command.Delete delete, ApplyBatch pending) {
-        long modRevision = modRevision(pending.current(delete.key()));
+        long modRevision = pending.modRevision(delete.key());
         if (!delete.condition().holds(modRevision)) {
             return new Outcome.ConditionFailed(pending.state().revision(), modRevision);
         }
@@ -359,10 +358,6 @@ final class Applier {
             pending.raiseLevel(level);
         }
         return new Outcome.LevelRaised(pending.state().revision(), pending.level());
-    }
-
-    private static long modRevision(@Nullable Version version) {
-        return version == null ? 0 : version.modRevision();
     }
 
     /** Everything before it is written already: the changes to forget may be among that. */

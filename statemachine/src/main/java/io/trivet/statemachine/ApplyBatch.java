@@ -1,7 +1,6 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.TransactionRun.KeyDraft;
-import io.trivet.statemachine.TransactionRun.Visitor;
 import io.trivet.statemachine.accounts.Tokens;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.checkpoint.Rebase;
@@ -23,6 +22,8 @@ import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
 import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.outcome.KeptOutcomes;
+import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -103,6 +104,11 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return state;
     }
 
+    /** The outcome of a command that cannot be done. */
+    Outcome rejected(Reason reason) {
+        return new Outcome.NotPossible(state.revision(), reason, 0);
+    }
+
     /** Says that an entry begins; what it writes has the time of its leader's clock. */
     void begin(Proposal proposal, long term) {
         long clock = proposal.wallMillis();
@@ -175,20 +181,20 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** @param key must be among those last looked up; so it is for {@link #put} and {@link #delete} */
-    @Nullable Version current(byte[] key) {
-        byte[] row = row(key);
-        return row == null ? null : Version.of(row);
+    /** That of the key's record, 0 when it has none. */
+    long modRevision(byte[] key) {
+        byte[] row = currentRow(key);
+        return row == null ? 0 : Version.of(row).modRevision();
     }
 
     /** Whether the key has a record that can end by itself. */
     boolean expires(byte[] key) {
-        return RecordCodec.expires(row(key));
+        return RecordCodec.expires(currentRow(key));
     }
 
     /** Starts a revision and makes a record the key's. */
     void put(byte[] key, String contentType, byte[] value) {
-        byte[] previous = row(key);
+        byte[] previous = currentRow(key);
         long revision = nextRevision(previous == null ? 1 : 0);
         byte[] row = next(previous, revision, contentType, value, Lifetime.FOREVER, previous);
         write(Kind.PUT, key, previous, row, revision, 0);
@@ -196,9 +202,14 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Starts a revision and removes the key's record, which must exist. */
     void delete(byte[] key) {
-        KeyDraft deleted = new KeyDraft(key, row(key));
-        deleted.row = null;
-        change(List.of(deleted));
+        change(List.of(new KeyDraft(key, currentRow(key), null)));
+    }
+
+    /** Whether no lease gets too many records by these changes. */
+    boolean hasRoomFor(Collection<KeyDraft> drafts) {
+        Leases.LeaseCapacity capacity = leases.new LeaseCapacity();
+        drafts.forEach(draft -> capacity.replace(draft.key, draft.before, draft.row));
+        return capacity.isEnough(level);
     }
 
     /** Starts a revision and makes all changes of a transaction in it. */
@@ -347,34 +358,16 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** As they are in the database, where everything decided must be visible; see {@link #isWritten}. */
     @Override
-    public boolean walk(KeyRange range, boolean reverse, Visitor visitor) {
-        try (Cursor rows = database.rows(Family.LATEST, range.start(), range.end())) {
-            return visit(rows, reverse, visitor);
-        }
+    public Cursor rows(KeyRange range) {
+        return database.rows(Family.LATEST, range.start(), range.end());
     }
 
-    /** As {@link #walk} does. */
+    /** As {@link #rows} does. */
     @Override
     public ListResult list(ListRequest request) {
         try (View view = database.view()) {
             return Lister.list(view, RangeCounts.none(), leases.time(), request);
         }
-    }
-
-    static boolean visit(Cursor rows, boolean reverse, Visitor visitor) {
-        if (reverse) {
-            rows.toLast();
-        }
-        while (rows.hasRow()) {
-            if (!visitor.visit(rows.key(), rows.value())) {
-                return false;
-            } else if (reverse) {
-                rows.previous();
-            } else {
-                rows.next();
-            }
-        }
-        return true;
     }
 
     /** What a write with this idempotency key did before; null when that is not known. */
@@ -438,13 +431,6 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
                 state.wallMillis(),
                 state.keys() + keysMore);
         return revision;
-    }
-
-    private byte @Nullable [] row(byte[] key) {
-        ByteBuffer wrapped = ByteBuffer.wrap(key);
-        Row row = changed.get(wrapped);
-        return (row != null ? row : Objects.requireNonNull(lookedUp.get(wrapped), "a key that was not looked up"))
-                .bytes();
     }
 
     /** How much memory {@link #write} would take. */

@@ -34,7 +34,7 @@ final class Expiration {
     Outcome end(long id) {
         Lease lease = batch.leases().lease(id);
         if (lease == null) {
-            return new Outcome.NotPossible(batch.state().revision(), Reason.LEASE_NOT_FOUND, 0);
+            return batch.rejected(Reason.LEASE_NOT_FOUND);
         }
         delete(lease, false);
         return new Outcome.RecordsDeleted(batch.state().revision(), records);
@@ -60,7 +60,7 @@ final class Expiration {
     /** Ends a lease that is over. One that a leader has renewed gets the deadline that it has by that, and is found no more until then. */
     private void expire(Lease lease) {
         ExpiryTime expiry = batch.leases().time().renewed(lease.expiry());
-        if (batch.leases().isOver(expiry)) {
+        if (batch.leases().time().isOver(expiry)) {
             delete(lease, true);
         } else if (!expiry.equals(lease.expiry())) {
             batch.leases().setExpiry(batch.batch(), lease, expiry);
@@ -76,7 +76,7 @@ final class Expiration {
                     record == null ? null : record.expiryAt(batch.leases().time());
             if (row == null || record == null || expiry == null) {
                 return;
-            } else if (batch.leases().isOver(expiry)) {
+            } else if (batch.leases().time().isOver(expiry)) {
                 over.put(key, deleted(key, row, true));
             } else if (!expiry.equals(record.expiry())) {
                 batch.replace(key, RecordCodec.encode(batch.record(row).withExpiry(expiry)));
@@ -107,8 +107,7 @@ final class Expiration {
 
     private KeyDraft deleted(byte[] key, byte[] row, boolean expired) {
         bytes += key.length + RecordCodec.wholeBytes(row);
-        KeyDraft draft = new KeyDraft(key, row);
-        draft.row = null;
+        KeyDraft draft = new KeyDraft(key, row, null);
         draft.expired = expired;
         return draft;
     }

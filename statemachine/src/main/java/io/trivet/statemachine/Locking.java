@@ -41,7 +41,7 @@ final class Locking {
     Outcome lock(Command.Lock lock) {
         LockRequest request = lock.request();
         if (request.lifetime() instanceof Lifetime.OfLease of && batch.leases().lease(of.lease()) == null) {
-            return rejected(Reason.LEASE_NOT_FOUND);
+            return batch.rejected(Reason.LEASE_NOT_FOUND);
         }
         byte[] row = batch.currentRow(lock.key());
         if (row == null) {
@@ -55,7 +55,7 @@ final class Locking {
         } else if (lock.waits()) {
             return waiters.add(batch.batch(), lock.key(), request, batch.token(), time())
                     ? new Outcome.LockQueued(batch.state().revision())
-                    : rejected(Reason.TOO_MANY_WAITERS);
+                    : batch.rejected(Reason.TOO_MANY_WAITERS);
         }
         waiters.remove(batch.batch(), lock.key(), request.ticket());
         return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(record));
@@ -68,10 +68,10 @@ final class Locking {
                         batch.created(revision, request.contentType(), request.value()),
                         request.lifetime(),
                         new Holder(request.ticket(), request.ttl()));
-        KeyDraft change = new KeyDraft(key, null);
-        change.row = RecordCodec.encode(created);
-        if (!hasRoom(key, null, change.row)) {
-            return rejected(Reason.LEASE_FULL);
+        byte[] row = RecordCodec.encode(created);
+        KeyDraft change = new KeyDraft(key, null, row);
+        if (!hasRoom(key, null, row)) {
+            return batch.rejected(Reason.LEASE_FULL);
         }
         batch.change(List.of(change));
         return locked(created);
@@ -98,13 +98,13 @@ final class Locking {
 
     Outcome renew(Command.RenewLock renew) {
         if (!isHeld(renew.key(), renew.fencingToken())) {
-            return rejected(Reason.LOCK_LOST);
+            return batch.rejected(Reason.LOCK_LOST);
         }
         KeyRecord record = batch.record(Objects.requireNonNull(batch.currentRow(renew.key())));
         if (renew.ttlMillis() > 0) {
             return setExpiry(renew.key(), record, new Lifetime.Ttl(renew.ttlMillis()), renew.ttl());
         } else if (record.lease() != 0 && batch.token() != null) {
-            return rejected(Reason.LOCK_OF_LEASE);
+            return batch.rejected(Reason.LOCK_OF_LEASE);
         } else if (record.lease() != 0) {
             Lease lease = Objects.requireNonNull(batch.leases().lease(record.lease()));
             batch.leases().renew(batch.batch(), lease);
@@ -122,7 +122,7 @@ final class Locking {
         KeyRecord changed = batch.leases().timed(record, lifetime, holder);
         byte[] row = RecordCodec.encode(changed);
         if (!hasRoom(key, batch.currentRow(key), row)) {
-            return rejected(Reason.LEASE_FULL);
+            return batch.rejected(Reason.LEASE_FULL);
         }
         batch.replace(key, row);
         return locked(changed);
@@ -151,9 +151,5 @@ final class Locking {
 
     private ClusterTime time() {
         return batch.leases().time();
-    }
-
-    private Outcome rejected(Reason reason) {
-        return new Outcome.NotPossible(batch.state().revision(), reason, 0);
     }
 }

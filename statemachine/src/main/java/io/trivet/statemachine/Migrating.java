@@ -68,8 +68,7 @@ final class Migrating {
     /** @param index of its log entry */
     Outcome apply(Command.Migrate command, long index) {
         Reason refusal = apply(command.source(), command.step(), index);
-        long revision = pending.state().revision();
-        return refusal == null ? new Outcome.Migrated(revision) : new Outcome.NotPossible(revision, refusal, 0);
+        return refusal == null ? new Outcome.Migrated(pending.state().revision()) : pending.rejected(refusal);
     }
 
     /** This and the following methods return why a step cannot be done, or null. */
@@ -143,8 +142,7 @@ final class Migrating {
     }
 
     private KeyDraft draft(CopiedRecord record, int ordinal, long modifiedMillis) {
-        KeyDraft draft = new KeyDraft(record.key(), pending.currentRow(record.key()));
-        draft.row = record.isDeletion()
+        byte[] row = record.isDeletion()
                 ? null
                 : RecordCodec.encode(new KeyRecord(
                         record.modRevision(),
@@ -157,7 +155,7 @@ final class Migrating {
                         null,
                         CONTENT_TYPE,
                         record.value()));
-        return draft;
+        return new KeyDraft(record.key(), pending.currentRow(record.key()), row);
     }
 
     /** Makes those that are missing, as leases that are over. Returns whether all have room for their records. */
@@ -167,9 +165,7 @@ final class Migrating {
                 leases.copy(batch, record.lease(), 1, 0);
             }
         }
-        Leases.LeaseCapacity capacity = leases.new LeaseCapacity();
-        drafts.forEach(draft -> capacity.replace(draft.key, draft.before, draft.row));
-        return capacity.isEnough(pending.level());
+        return pending.hasRoomFor(drafts);
     }
 
     /** One that has ended stays while it has records. */

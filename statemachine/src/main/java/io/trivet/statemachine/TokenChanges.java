@@ -26,18 +26,18 @@ final class TokenChanges {
 
     Outcome change(Command.ChangeToken change, long index) {
         Token token = find(change.id());
-        return token == null ? rejected(Reason.TOKEN_NOT_FOUND) : written(token.with(change.allow(), index));
+        return token == null ? batch.rejected(Reason.TOKEN_NOT_FOUND) : written(token.with(change.allow(), index));
     }
 
     private Outcome written(Token token) {
         return batch.tokens().put(batch.batch(), token)
                 ? new Outcome.TokenWritten(batch.state().revision())
-                : rejected(Reason.TOO_MANY_TOKENS);
+                : batch.rejected(Reason.TOO_MANY_TOKENS);
     }
 
     Outcome delete(Command.DeleteToken delete) {
         if (find(delete.id()) == null) {
-            return rejected(Reason.TOKEN_NOT_FOUND);
+            return batch.rejected(Reason.TOKEN_NOT_FOUND);
         }
         batch.tokens().remove(batch.batch(), delete.id());
         return new Outcome.TokenWritten(batch.state().revision());
@@ -47,9 +47,5 @@ final class TokenChanges {
     private @Nullable Token find(String id) {
         Token token = batch.tokens().find(id);
         return token == null || token.login() != null ? null : token;
-    }
-
-    private Outcome rejected(Reason reason) {
-        return new Outcome.NotPossible(batch.state().revision(), reason, 0);
     }
 }

@@ -9,7 +9,6 @@ import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.disk.ReadBudget;
-import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -19,6 +18,7 @@ import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.Change.Kind;
+import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.nio.charset.StandardCharsets;
@@ -68,10 +68,10 @@ final class TransactionRun {
         /** Which of the transaction's changes was the last of this key. */
         int step;
 
-        KeyDraft(byte[] key, byte @Nullable [] before) {
+        KeyDraft(byte[] key, byte @Nullable [] before, byte @Nullable [] row) {
             this.key = key;
             this.before = before;
-            this.row = before;
+            this.row = row;
         }
 
         Kind kind() {
@@ -92,8 +92,8 @@ final class TransactionRun {
         /** A record as an answer has it: with its expiry as it is now, be it that of its lease. */
         KeyRecord withCurrentExpiry(KeyRecord record);
 
-        /** Walks a range; returns false when the visitor wants no more. */
-        boolean walk(KeyRange range, boolean reverse, Visitor visitor);
+        /** The rows of a range as they were before the transaction. */
+        Cursor rows(KeyRange range);
 
         /** Lists records as they were before the transaction. */
         ListResult list(ListRequest request);
@@ -150,7 +150,7 @@ final class TransactionRun {
             return new Outcome.NotPossible(revision - 1, e.reason, results.size());
         }
         if (batch != null && !changed.isEmpty()) {
-            if (needsCapacity && !hasRoom(batch)) {
+            if (needsCapacity && !batch.hasRoomFor(changed.values())) {
                 return new Outcome.NotPossible(revision - 1, Reason.LEASE_FULL, results.size() - 1);
             }
             batch.change(inOrder());
@@ -169,13 +169,6 @@ final class TransactionRun {
         List<KeyDraft> ordered = new ArrayList<>(changed.values());
         ordered.sort(Comparator.comparingInt(draft -> draft.step));
         return ordered;
-    }
-
-    /** Whether no lease gets too many records. */
-    private boolean hasRoom(ApplyBatch target) {
-        Leases.LeaseCapacity capacity = target.leases().new LeaseCapacity();
-        changed.values().forEach(draft -> capacity.replace(draft.key, draft.before, draft.row));
-        return capacity.isEnough(target.level());
     }
 
     /** Returns whether the comparisons hold. */
@@ -197,7 +190,7 @@ final class TransactionRun {
         }
         boolean[] isEmpty = {true};
         boolean all = range.isEmpty()
-                || records.walk(range, false, (key, row) -> {
+                || walkStored(range, false, (key, row) -> {
                     isEmpty[0] = false;
                     read(key, row, needsValue);
                     return holds(comparison, record(row, needsValue));
@@ -263,7 +256,8 @@ final class TransactionRun {
     private KeyDraft draft(byte[] key) {
         KeyDraft draft = changed.get(key);
         if (draft == null) {
-            draft = new KeyDraft(key, records.currentRow(key));
+            byte[] row = records.currentRow(key);
+            draft = new KeyDraft(key, row, row);
             changed.put(key, draft);
             count(draft);
         }
@@ -381,7 +375,7 @@ final class TransactionRun {
                 return false;
             }
             KeyDraft known = changed.get(key);
-            KeyDraft draft = known != null ? known : new KeyDraft(key, row);
+            KeyDraft draft = known != null ? known : new KeyDraft(key, row, row);
             if (known == null) {
                 count(draft);
             }
@@ -484,8 +478,21 @@ final class TransactionRun {
     }
 
     /** Sees a record; false to see no more. */
-    interface Visitor {
+    private interface Visitor {
         boolean visit(byte[] key, byte[] row);
+    }
+
+    /** Walks what was there before the transaction; returns false when the visitor wants no more. */
+    private boolean walkStored(KeyRange range, boolean reverse, Visitor visitor) {
+        try (Cursor rows = records.rows(range)) {
+            if (reverse) {
+                rows.toLast();
+            }
+            while (rows.hasRow() && visitor.visit(rows.key(), rows.value())) {
+                rows.step(reverse);
+            }
+            return !rows.hasRow();
+        }
     }
 
     /** Walks what the database has, with the changes of this transaction laid over it. */
@@ -498,7 +505,7 @@ final class TransactionRun {
                 : changed.subMap(range.start(), true, range.end(), false);
         var ours = (reverse ? own.descendingMap() : own).values().iterator();
         KeyDraft[] next = {ours.hasNext() ? ours.next() : null};
-        boolean goesOn = records.walk(range, reverse, (key, row) -> {
+        boolean goesOn = walkStored(range, reverse, (key, row) -> {
             while (next[0] != null) {
                 int order = Arrays.compareUnsigned(next[0].key, key);
                 if (reverse ? order < 0 : order > 0) {

@@ -1,6 +1,5 @@
 package io.trivet.statemachine;
 
-import io.trivet.statemachine.TransactionRun.Visitor;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest;
@@ -38,9 +37,7 @@ record ViewedRecords(View view, ClusterTime time) implements TransactionRun.Reco
     }
 
     @Override
-    public boolean walk(KeyRange range, boolean reverse, Visitor visitor) {
-        try (Cursor rows = view.rows(Family.LATEST, range.start(), range.end())) {
-            return ApplyBatch.visit(rows, reverse, visitor);
-        }
+    public Cursor rows(KeyRange range) {
+        return view.rows(Family.LATEST, range.start(), range.end());
     }
 }

@@ -55,11 +55,6 @@ public final class Leases {
         batch.put(Family.META, ExpiryRows.TIME, time.encode());
     }
 
-    /** Whether something is over, and was not renewed. */
-    public boolean isOver(ExpiryTime expiry) {
-        return time.isOver(expiry);
-    }
-
     /**
      * A record with the lifetime that its write has given it.
      *

@@ -77,7 +77,7 @@ final class RangeWalk implements AutoCloseable {
         row = null;
         if (nextLatest != null && Arrays.equals(first, nextLatest)) {
             row = !countsOnly ? latest.value() : noted == null ? UNREAD : latest.version();
-            step(latest);
+            latest.step(reverse);
             findLatest();
         }
         boolean isNoted = nextNoted != null && Arrays.equals(first, nextNoted);
@@ -100,14 +100,6 @@ final class RangeWalk implements AutoCloseable {
     private boolean isBefore(byte[] one, byte[] other) {
         int order = Arrays.compareUnsigned(one, other);
         return reverse ? order > 0 : order < 0;
-    }
-
-    private void step(Cursor cursor) {
-        if (reverse) {
-            cursor.previous();
-        } else {
-            cursor.next();
-        }
     }
 
     private void findLatest() {

@@ -114,6 +114,15 @@ public final class Cursor implements AutoCloseable {
         seekBefore(key);
     }
 
+    /** Goes to the next row, or in reverse to the previous one. */
+    public void step(boolean reverse) {
+        if (reverse) {
+            previous();
+        } else {
+            next();
+        }
+    }
+
     /** Takes the row at which a scan stands, if there is one; false when the scan gave up. */
     private boolean isSettled(Scan scan) {
         here = scan.hasRow() ? scan : null;
