@@ -211,9 +211,9 @@ class GoldenBytesTest {
                         new Comparison.ValueIs(KEY, VALUE),
                         new Comparison.NumberIs(KEY, Comparison.Field.VERSION, Comparison.Relation.LESS, 7)),
                 List.of(
-                        new Operation.Put(KEY, VALUE, "a"),
-                        new Operation.Append(KEY, VALUE, ""),
-                        new Operation.Add(KEY, -1),
+                        new Operation.Put(KEY, VALUE, "a", Lifetime.FOREVER),
+                        new Operation.Append(KEY, VALUE, "", Lifetime.FOREVER),
+                        new Operation.Add(KEY, -1, Lifetime.FOREVER),
                         new Operation.Delete(KEY),
                         new Operation.Get(KEY)),
                 List.of(

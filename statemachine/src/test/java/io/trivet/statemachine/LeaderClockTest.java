@@ -9,6 +9,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -29,7 +30,7 @@ class LeaderClockTest {
     private static final long DAY = 86_400 * SECOND;
     private static final long NOW = 20_000 * DAY;
     private static final Write ORDER = new Write(
-            new Command.Transaction(List.of(), List.of(new Operation.Add(key("booked"), 1)), List.of()),
+            new Command.Transaction(List.of(), List.of(new Operation.Add(key("booked"), 1, Lifetime.FOREVER)), List.of()),
             null,
             new IdempotencyKey(key("order-17"), new byte[] {1}),
             null);

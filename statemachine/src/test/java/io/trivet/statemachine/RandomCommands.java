@@ -226,7 +226,7 @@ final class RandomCommands {
         } else if (kind == 4) {
             return new Operation.Add(key("counter"), random.nextInt(100) - 30, lifetime());
         } else if (kind == 5) {
-            return random.nextInt(8) == 0 ? new Operation.Add(key, 1) : new Operation.Get(key);
+            return random.nextInt(8) == 0 ? new Operation.Add(key, 1, Lifetime.FOREVER) : new Operation.Get(key);
         } else if (kind < 8) {
             return new Operation.Delete(random.nextInt(8) == 0 ? key("counter") : key, random.nextInt(4) == 0);
         }

@@ -29,10 +29,14 @@ public sealed interface Operation {
     KeyRange range();
 
     /** Whether it may change something. */
-    boolean isWrite();
+    default boolean isWrite() {
+        return true;
+    }
 
-    /** Whether its result has records, which may be long. */
-    boolean returnsRecords();
+    /** Whether its result has records, which may be long. That of a read has; a write must ask for them. */
+    default boolean returnsRecords() {
+        return !isWrite();
+    }
 
     /** Writes what {@link #read} reads: the lifetime and the options, if there are any, the kind, and the fields. */
     void write(ByteWriter out);
@@ -84,18 +88,9 @@ public sealed interface Operation {
             this(key, value, contentType, lifetime, Set.of());
         }
 
-        public Put(byte[] key, byte[] value, String contentType) {
-            this(key, value, contentType, Lifetime.FOREVER);
-        }
-
         @Override
         public KeyRange range() {
             return KeyRange.ofKey(key);
-        }
-
-        @Override
-        public boolean isWrite() {
-            return true;
         }
 
         @Override
@@ -131,23 +126,9 @@ public sealed interface Operation {
 
         static final int KIND = 2;
 
-        public Append(byte[] prefix, byte[] value, String contentType) {
-            this(prefix, value, contentType, Lifetime.FOREVER);
-        }
-
         @Override
         public KeyRange range() {
             return KeyRange.ofPrefix(prefix);
-        }
-
-        @Override
-        public boolean isWrite() {
-            return true;
-        }
-
-        @Override
-        public boolean returnsRecords() {
-            return false;
         }
 
         @Override
@@ -173,23 +154,9 @@ public sealed interface Operation {
 
         static final int KIND = 3;
 
-        public Add(byte[] key, long by) {
-            this(key, by, Lifetime.FOREVER);
-        }
-
         @Override
         public KeyRange range() {
             return KeyRange.ofKey(key);
-        }
-
-        @Override
-        public boolean isWrite() {
-            return true;
-        }
-
-        @Override
-        public boolean returnsRecords() {
-            return false;
         }
 
         @Override
@@ -213,11 +180,6 @@ public sealed interface Operation {
         @Override
         public KeyRange range() {
             return KeyRange.ofKey(key);
-        }
-
-        @Override
-        public boolean isWrite() {
-            return true;
         }
 
         @Override
@@ -247,11 +209,6 @@ public sealed interface Operation {
 
         public DeleteRange(KeyRange range, int limit) {
             this(range, limit, false);
-        }
-
-        @Override
-        public boolean isWrite() {
-            return true;
         }
 
         @Override
@@ -291,11 +248,6 @@ public sealed interface Operation {
         }
 
         @Override
-        public boolean returnsRecords() {
-            return true;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             out.unsignedByte(KIND).bytes(key);
         }
@@ -325,11 +277,6 @@ public sealed interface Operation {
         }
 
         @Override
-        public boolean returnsRecords() {
-            return true;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             range.write(out.unsignedByte(KIND));
             out.count(limit).bool(reverse).bool(values);
@@ -355,11 +302,6 @@ public sealed interface Operation {
 
         @Override
         public boolean hasRange() {
-            return true;
-        }
-
-        @Override
-        public boolean returnsRecords() {
             return true;
         }
 
@@ -498,30 +440,23 @@ public sealed interface Operation {
     }
 
     private static Operation read(int kind, Lifetime lifetime, Set<Option> options, ByteReader in) {
-        switch (kind) {
-            case Put.KIND, Append.KIND:
+        return switch (kind) {
+            case Put.KIND, Append.KIND -> {
                 byte[] key = in.key();
                 String contentType = in.text();
                 byte[] value = in.bytes();
-                return kind == Put.KIND
+                yield kind == Put.KIND
                         ? new Put(key, value, contentType, lifetime, options)
                         : new Append(key, value, contentType, lifetime);
-            case Add.KIND:
-                return new Add(in.key(), in.number(), lifetime);
-            case Delete.KIND:
-                return new Delete(in.key(), !options.isEmpty());
-            case DeleteRange.KIND:
-                return new DeleteRange(KeyRange.read(in), in.size(), !options.isEmpty());
-            case Get.KIND:
-                return new Get(in.key());
-            case ListRange.KIND:
-                return new ListRange(KeyRange.read(in), in.size(), in.bool(), in.bool());
-            case Select.KIND:
-                return new Select(KeyRange.read(in), in.counter(), RangeFilter.read(in));
-            case Nested.KIND:
-                return new Nested(Command.Transaction.read(in));
-            default:
-                throw in.malformed("an operation of kind " + kind);
-        }
+            }
+            case Add.KIND -> new Add(in.key(), in.number(), lifetime);
+            case Delete.KIND -> new Delete(in.key(), !options.isEmpty());
+            case DeleteRange.KIND -> new DeleteRange(KeyRange.read(in), in.size(), !options.isEmpty());
+            case Get.KIND -> new Get(in.key());
+            case ListRange.KIND -> new ListRange(KeyRange.read(in), in.size(), in.bool(), in.bool());
+            case Select.KIND -> new Select(KeyRange.read(in), in.counter(), RangeFilter.read(in));
+            case Nested.KIND -> new Nested(Command.Transaction.read(in));
+            default -> throw in.malformed("an operation of kind " + kind);
+        };
     }
 }

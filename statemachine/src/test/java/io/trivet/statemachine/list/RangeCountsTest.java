@@ -11,6 +11,7 @@ import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -145,7 +146,7 @@ class RangeCountsTest {
     }
 
     private static Operation putOperation(int number) {
-        return new Operation.Put(key(number), new byte[0], "");
+        return new Operation.Put(key(number), new byte[0], "", Lifetime.FOREVER);
     }
 
     private void transact(Operation... operations) {

@@ -10,6 +10,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -70,7 +71,7 @@ class SpaceGateTest implements OwnCondition {
         Outcome refusal = new Outcome.OutOfSpace(1, "n1 has no space for more data: full");
         assertEquals(refusal, append(PUT));
         assertEquals(List.of(refusal), append(List.of(once("new"))));
-        assertEquals(refusal, append(transaction(new Operation.Delete(KEY), new Operation.Add(KEY, 1))));
+        assertEquals(refusal, append(transaction(new Operation.Delete(KEY), new Operation.Add(KEY, 1, Lifetime.FOREVER))));
         assertEquals(entries, node.store.appliedIndex());
 
         assertEquals(

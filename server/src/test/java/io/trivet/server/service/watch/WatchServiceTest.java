@@ -24,6 +24,7 @@ import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.MigrationStep;
 import io.trivet.statemachine.command.MigrationStep.Copy;
@@ -373,7 +374,7 @@ class WatchServiceTest {
         byte[] value = new byte[random.nextInt(100) == 0 ? 700_000 : random.nextInt(5_000)];
         List<Operation> operations = new ArrayList<>();
         for (String key : new TreeSet<>(List.of(key(), key(), key(), key(), key()))) {
-            operations.add(new Operation.Put(bytes(key), value, ""));
+            operations.add(new Operation.Put(bytes(key), value, "", Lifetime.FOREVER));
             expected.add(revision + " put " + key);
         }
         return new Command.Transaction(List.of(), operations, List.of());
