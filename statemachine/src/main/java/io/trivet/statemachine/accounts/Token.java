@@ -7,8 +7,6 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.StoreException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +91,7 @@ public record Token(
         if (expiry != null) {
             expiry.write(out);
         }
-        out.count(allow.size());
-        allow.forEach(permission -> permission.write(out));
+        out.list(allow, Permission::write);
         if (login != null) {
             login.write(out);
         }
@@ -103,17 +100,14 @@ public record Token(
 
     /** @throws StoreException when the bytes are of a newer format or malformed */
     static Token decode(String id, byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "token");
+        ByteReader in = new ByteReader(row, "token");
         int format = in.version(USER);
         String name = in.text();
         byte[] hash = in.bytes();
         long version = in.counter();
         String ttl = in.text();
         ExpiryTime expiry = in.unsignedByte() == 0 ? null : ExpiryTime.read(in);
-        List<Permission> allow = new ArrayList<>();
-        for (int left = in.count(2 + Integer.BYTES); left > 0; left--) {
-            allow.add(Permission.read(in));
-        }
+        List<Permission> allow = in.list(Permission.LEAST_BYTES, Permission::read);
         Login login = format == USER ? Login.read(in) : null;
         in.end();
         return new Token(id, name, hash, List.copyOf(allow), version, ttl, expiry, login);

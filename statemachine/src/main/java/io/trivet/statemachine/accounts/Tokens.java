@@ -14,7 +14,6 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Meta;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -52,13 +51,13 @@ public final class Tokens {
         }
         try (Cursor rows = Meta.rows(database, ROLE)) {
             for (; rows.hasRow(); rows.next()) {
-                Role role = Role.read(new ByteReader(ByteBuffer.wrap(rows.value()), "role"));
+                Role role = Role.read(new ByteReader(rows.value(), "role"));
                 replaceRole(role.name(), role);
             }
         }
         byte[] state = database.get(Family.META, STATE);
         if (state != null) {
-            ByteReader in = new ByteReader(ByteBuffer.wrap(state), "state of authentication");
+            ByteReader in = new ByteReader(state, "state of authentication");
             in.version(STATE_VERSION);
             isOn = in.unsignedByte() == 1;
             revision = in.counter();

@@ -21,6 +21,10 @@ public final class ByteReader {
         this.what = what;
     }
 
+    public ByteReader(byte[] data, String what) {
+        this(ByteBuffer.wrap(data), what);
+    }
+
     /**
      * Reads the format version, which comes first in everything that is stored or sent.
      *

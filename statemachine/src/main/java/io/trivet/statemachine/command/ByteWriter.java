@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes big-endian fields into an array that grows; the counterpart of {@link ByteReader}. One thread. */
 public final class ByteWriter {
@@ -48,11 +49,14 @@ public final class ByteWriter {
         return count(value.length).raw(value);
     }
 
+    /** Whether there are any, then the same as {@link #bytes}. */
+    public ByteWriter optionalBytes(byte @Nullable [] value) {
+        return value == null ? bool(false) : bool(true).bytes(value);
+    }
+
     /** @throws IllegalArgumentException when it is empty */
     ByteWriter key(byte[] value) {
-        if (value.length == 0) {
-            throw new IllegalArgumentException("a key has at least 1 byte");
-        }
+        Valid.key(value);
         return bytes(value);
     }
 

@@ -308,10 +308,6 @@ public sealed interface Command {
                     .text(ttl);
         }
 
-        static RenewLock read(ByteReader in) {
-            return new RenewLock(in.key(), in.counter(), in.counter(), in.text());
-        }
-
         @Override
         public int level() {
             return Level.EXPIRY;
@@ -350,10 +346,6 @@ public sealed interface Command {
             out.counter(ttlMillis).text(ttl);
         }
 
-        static GrantLease read(ByteReader in) {
-            return new GrantLease(in.counter(), in.text());
-        }
-
         static GrantLease readWithId(ByteReader in) {
             long lease = in.counter();
             in.check(lease > 0, "a lease with the id 0");
@@ -379,10 +371,6 @@ public sealed interface Command {
             out.unsignedByte(KIND).counter(lease);
         }
 
-        static RenewLease read(ByteReader in) {
-            return new RenewLease(in.counter());
-        }
-
         @Override
         public int level() {
             return Level.EXPIRY;
@@ -400,10 +388,6 @@ public sealed interface Command {
         @Override
         public void write(ByteWriter out) {
             out.unsignedByte(KIND).counter(lease);
-        }
-
-        static EndLease read(ByteReader in) {
-            return new EndLease(in.counter());
         }
 
         @Override
@@ -504,10 +488,6 @@ public sealed interface Command {
             out.unsignedByte(KIND).text(id).list(allow, Permission::write);
         }
 
-        static ChangeToken read(ByteReader in) {
-            return new ChangeToken(in.text(), in.list(Permission.LEAST_BYTES, Permission::read));
-        }
-
         @Override
         public int level() {
             return Level.TOKENS;
@@ -528,10 +508,6 @@ public sealed interface Command {
             out.unsignedByte(KIND).text(id);
         }
 
-        static DeleteToken read(ByteReader in) {
-            return new DeleteToken(in.text());
-        }
-
         @Override
         public int level() {
             return Level.TOKENS;
@@ -549,10 +525,6 @@ public sealed interface Command {
         @Override
         public void write(ByteWriter out) {
             change.write(out.unsignedByte(KIND).counter(revision));
-        }
-
-        static ChangeAccounts read(ByteReader in) {
-            return new ChangeAccounts(in.counter(), AccountChange.read(in));
         }
 
         @Override
@@ -584,10 +556,6 @@ public sealed interface Command {
             out.unsignedByte(KIND).counter(revision);
         }
 
-        static Compact read(ByteReader in) {
-            return new Compact(in.counter());
-        }
-
         @Override
         public boolean sharesEntry() {
             return false; // its steps are written while the entry is applied
@@ -609,14 +577,6 @@ public sealed interface Command {
         @Override
         public void write(ByteWriter out) {
             membership.write(out.unsignedByte(membership.hasObservers() ? KIND_WITH_OBSERVERS : KIND));
-        }
-
-        static ChangeMembers read(ByteReader in) {
-            return new ChangeMembers(Membership.read(in, false));
-        }
-
-        static ChangeMembers readWithObservers(ByteReader in) {
-            return new ChangeMembers(Membership.read(in, true));
         }
 
         @Override
@@ -683,10 +643,6 @@ public sealed interface Command {
             out.unsignedByte(KIND).counter(bump).bytes(membership.encode());
         }
 
-        static TakeOver read(ByteReader in) {
-            return new TakeOver(in.counter(), Membership.decode(in.bytes()));
-        }
-
         @Override
         public int level() {
             return Level.FIFTH_RELEASE;
@@ -712,10 +668,6 @@ public sealed interface Command {
             out.unsignedByte(KIND).bool(scrubs);
         }
 
-        static Check read(ByteReader in) {
-            return new Check(in.bool());
-        }
-
         @Override
         public int level() {
             return Level.SIXTH_RELEASE;
@@ -738,10 +690,6 @@ public sealed interface Command {
         @Override
         public void write(ByteWriter out) {
             step.write(out.unsignedByte(KIND).number(source));
-        }
-
-        static Migrate read(ByteReader in) {
-            return new Migrate(in.number(), MigrationStep.read(in));
         }
 
         @Override

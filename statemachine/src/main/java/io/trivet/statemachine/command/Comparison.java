@@ -130,11 +130,7 @@ public sealed interface Comparison {
 
     private static void writeRange(KeyRange range, ByteWriter out) {
         if (!range.isKey()) {
-            byte[] end = range.end();
-            out.unsignedByte(WITH_RANGE).bool(end != null);
-            if (end != null) {
-                out.bytes(end);
-            }
+            out.unsignedByte(WITH_RANGE).optionalBytes(range.end());
         }
     }
 

@@ -73,10 +73,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
 
     /** Writes what {@link #read} reads. */
     void write(ByteWriter out) {
-        out.bytes(start).bool(end != null);
-        if (end != null) {
-            out.bytes(end);
-        }
+        out.bytes(start).optionalBytes(end);
     }
 
     static KeyRange read(ByteReader in) {

@@ -1,7 +1,5 @@
 package io.trivet.statemachine.command;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +46,7 @@ public record Membership(long index, List<Member> members, List<String> removed)
 
     /** @throws StoreException when the bytes are of a newer format or malformed */
     public static Membership decode(byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "the store's list of members");
+        ByteReader in = new ByteReader(row, "the store's list of members");
         Membership membership = read(in, in.version(VERSION) != VOTERS);
         in.end();
         return membership;
@@ -70,14 +68,8 @@ public record Membership(long index, List<Member> members, List<String> removed)
 
     static Membership read(ByteReader in, boolean hasObservers) {
         long index = in.counter();
-        List<Member> members = new ArrayList<>();
-        for (int left = in.count(LEAST_MEMBER_BYTES); left > 0; left--) {
-            members.add(new Member(in.text(), in.text(), in.text(), in.text(), hasObservers && in.bool()));
-        }
-        List<String> removed = new ArrayList<>();
-        for (int left = in.count(Integer.BYTES); left > 0; left--) {
-            removed.add(in.text());
-        }
-        return new Membership(index, members, removed);
+        List<Member> members = in.list(
+                LEAST_MEMBER_BYTES, one -> new Member(one.text(), one.text(), one.text(), one.text(), hasObservers && one.bool()));
+        return new Membership(index, members, in.list(Integer.BYTES, ByteReader::text));
     }
 }

@@ -36,10 +36,7 @@ public sealed interface MigrationStep {
         }
 
         void write(ByteWriter out) {
-            out.counter(revision).bool(nextKey != null);
-            if (nextKey != null) {
-                out.bytes(nextKey);
-            }
+            out.counter(revision).optionalBytes(nextKey);
         }
 
         static Position read(ByteReader in) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys that it is about: one, all with a prefix, or in a {@link AccountChange.Role} any range; null where it is not about keys
  */
 public record Permission(Access access, @Nullable KeyRange keys) {
-    static final int LEAST_BYTES = 2 + Integer.BYTES;
+    public static final int LEAST_BYTES = 2 + Integer.BYTES;
 
     private static final int KEY = 0;
     private static final int PREFIX = 1;

@@ -6,7 +6,6 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.ClusterTime;
-import java.nio.ByteBuffer;
 
 /**
  * What ends together with its records.
@@ -60,7 +59,7 @@ public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes
 
     /** @throws StoreException when the bytes are of a newer format or malformed */
     static Lease decode(long id, byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "lease");
+        ByteReader in = new ByteReader(row, "lease");
         int version = in.version(VERSION);
         Lease lease = new Lease(
                 id, in.text(), ExpiryTime.read(in), in.size(), in.counter(), version == WITHOUT_TOKEN ? "" : in.text());

@@ -108,7 +108,7 @@ public final class LockWaiters {
         if (heard == null) {
             throw new StoreException("the store contradicts itself: nothing was heard of who waits for a lock");
         }
-        ByteReader in = new ByteReader(ByteBuffer.wrap(rows.value()), WHAT);
+        ByteReader in = new ByteReader(rows.value(), WHAT);
         int version = in.version(VERSION);
         byte[] key = in.key();
         Waiter waiter = new Waiter(

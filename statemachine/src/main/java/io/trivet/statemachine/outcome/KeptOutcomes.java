@@ -73,7 +73,7 @@ public final class KeptOutcomes {
         this.maxBytes = maxBytes;
         byte[] row = database.get(Family.META, BOUNDS);
         if (row != null) {
-            ByteReader in = new ByteReader(ByteBuffer.wrap(row), "the bounds of kept outcomes");
+            ByteReader in = new ByteReader(row, "the bounds of kept outcomes");
             int version = in.version(VERSION);
             first = in.counter();
             next = in.counter();
@@ -115,7 +115,7 @@ public final class KeptOutcomes {
     }
 
     private Kept decode(byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "kept outcome");
+        ByteReader in = new ByteReader(row, "kept outcome");
         int version = in.version(VERSION);
         Kept kept = new Kept(in.counter(), millis(in, version), in.bytes(), in.bytes());
         in.end();
@@ -198,7 +198,7 @@ public final class KeptOutcomes {
         if (row == null) {
             return null;
         }
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "place of a kept outcome");
+        ByteReader in = new ByteReader(row, "place of a kept outcome");
         int version = in.version(VERSION);
         place = new KeptRow(millis(in, version), in.counter(), in.bytes());
         in.end();

@@ -128,52 +128,38 @@ public final class OutcomeCodec {
 
     private static Outcome outcome(ByteReader in) {
         int kind = in.unsignedByte();
-        if (kind == WRITTEN) {
-            return new Outcome.Written(in.counter(), in.bool());
-        } else if (kind == DELETED) {
-            return new Outcome.Deleted(in.counter(), in.bool());
-        } else if (kind == REFUSED) {
-            return new Outcome.ConditionFailed(in.counter(), in.counter());
-        } else if (kind == COMPACTED) {
-            return new Outcome.Compacted(in.counter(), in.counter());
-        } else if (kind == MEMBERS_CHANGED) {
-            return new Outcome.MembersChanged(in.counter(), in.bool());
-        } else if (kind == TRANSACTED) {
-            return new Outcome.Transacted(
+        return switch (kind) {
+            case WRITTEN -> new Outcome.Written(in.counter(), in.bool());
+            case DELETED -> new Outcome.Deleted(in.counter(), in.bool());
+            case REFUSED -> new Outcome.ConditionFailed(in.counter(), in.counter());
+            case COMPACTED -> new Outcome.Compacted(in.counter(), in.counter());
+            case MEMBERS_CHANGED -> new Outcome.MembersChanged(in.counter(), in.bool());
+            case TRANSACTED -> new Outcome.Transacted(
                     in.counter(), in.bool(), in.list(OperationResult.LEAST_BYTES, OperationResult::read));
-        } else if (kind == REJECTED) {
-            long revision = in.counter();
-            int reason = in.unsignedByte();
-            in.check(reason < Outcome.Reason.values().length, "a reason of number " + reason);
-            return new Outcome.NotPossible(revision, Outcome.Reason.values()[reason], in.size());
-        } else if (kind == REPLAYED) {
-            long revision = in.counter();
-            Outcome before = outcome(in);
-            in.check(!(before instanceof Outcome.Replayed), "a replay of a replay");
-            return new Outcome.Replayed(revision, before);
-        } else if (kind == KEY_REUSED) {
-            return new Outcome.KeyReused(in.counter());
-        } else if (kind == LEVEL_RAISED) {
-            return new Outcome.LevelRaised(in.counter(), in.unsignedByte());
-        } else if (kind == LEASED) {
-            return new Outcome.Leased(in.counter(), in.counter(), in.text(), ExpiryTime.read(in));
-        } else if (kind == ENDED) {
-            return new Outcome.RecordsDeleted(in.counter(), in.counter());
-        } else if (kind == LOCKED) {
-            return new Outcome.Locked(in.counter(), in.counter(), in.text());
-        } else if (kind == HELD) {
-            return new Outcome.LockHeld(in.counter(), RecordCodec.decode(in.part()));
-        } else if (kind == WAITING) {
-            return new Outcome.LockQueued(in.counter());
-        } else if (kind == TOKEN_WRITTEN) {
-            return new Outcome.TokenWritten(in.counter());
-        } else if (kind == CHECKED) {
-            return new Outcome.Checked(in.counter(), in.counter());
-        } else if (kind == MIGRATED) {
-            return new Outcome.Migrated(in.counter());
-        } else if (kind == OUT_OF_SPACE) {
-            return new Outcome.OutOfSpace(in.counter(), in.text());
-        }
-        throw in.malformed("an outcome of kind " + kind);
+            case REJECTED -> {
+                long revision = in.counter();
+                int reason = in.unsignedByte();
+                in.check(reason < Outcome.Reason.values().length, "a reason of number " + reason);
+                yield new Outcome.NotPossible(revision, Outcome.Reason.values()[reason], in.size());
+            }
+            case REPLAYED -> {
+                long revision = in.counter();
+                Outcome before = outcome(in);
+                in.check(!(before instanceof Outcome.Replayed), "a replay of a replay");
+                yield new Outcome.Replayed(revision, before);
+            }
+            case KEY_REUSED -> new Outcome.KeyReused(in.counter());
+            case LEVEL_RAISED -> new Outcome.LevelRaised(in.counter(), in.unsignedByte());
+            case LEASED -> new Outcome.Leased(in.counter(), in.counter(), in.text(), ExpiryTime.read(in));
+            case ENDED -> new Outcome.RecordsDeleted(in.counter(), in.counter());
+            case LOCKED -> new Outcome.Locked(in.counter(), in.counter(), in.text());
+            case HELD -> new Outcome.LockHeld(in.counter(), RecordCodec.decode(in.part()));
+            case WAITING -> new Outcome.LockQueued(in.counter());
+            case TOKEN_WRITTEN -> new Outcome.TokenWritten(in.counter());
+            case CHECKED -> new Outcome.Checked(in.counter(), in.counter());
+            case MIGRATED -> new Outcome.Migrated(in.counter());
+            case OUT_OF_SPACE -> new Outcome.OutOfSpace(in.counter(), in.text());
+            default -> throw in.malformed("an outcome of kind " + kind);
+        };
     }
 }

@@ -6,6 +6,7 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the key
  * @param previous the row of the record that it superseded, null when the key had none
  */
+@SuppressWarnings("EnumOrdinal") // kinds are stored by their order
 public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
     static final int VERSION = 2;
 
@@ -27,13 +29,10 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
     static final int LONG_ROW_BYTES = 4 << 10;
 
     private static final byte[] NONE = {};
-    private static final int PUT = 1;
-    private static final int DELETE = 2;
-    private static final int RECREATE = 3;
-    private static final int EXPIRE = 4;
+    private static final List<Kind> KINDS = List.of(Kind.values());
     private static final int FIXED_BYTES = 2 + 2 * Integer.BYTES;
 
-    /** What a revision did to a key, all in all. */
+    /** What a revision did to a key, all in all. Stored by their order, from 1. */
     public enum Kind {
         /** The key has a record, which is the next version of the one before. */
         PUT,
@@ -85,13 +84,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
         byte[] row = previous == null ? NONE : previous;
         return new ByteWriter(FIXED_BYTES + key.length + row.length)
                 .unsignedByte(VERSION)
-                .unsignedByte(
-                        switch (kind) {
-                            case PUT -> PUT;
-                            case DELETE -> DELETE;
-                            case RECREATE -> RECREATE;
-                            case EXPIRE -> EXPIRE;
-                        })
+                .unsignedByte(kind.ordinal() + 1)
                 .bytes(key)
                 .bytes(row)
                 .toBytes();
@@ -99,7 +92,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
 
     /** @throws StoreException when the bytes are of another format or malformed */
     public static Change decode(byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "change");
+        ByteReader in = new ByteReader(row, "change");
         int version = in.version(VERSION);
         in.check(version == VERSION, "format version ", version);
         Kind kind = kind(in);
@@ -113,12 +106,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
 
     private static Kind kind(ByteReader in) {
         int kind = in.unsignedByte();
-        return switch (kind) {
-            case PUT -> Kind.PUT;
-            case DELETE -> Kind.DELETE;
-            case RECREATE -> Kind.RECREATE;
-            case EXPIRE -> Kind.EXPIRE;
-            default -> throw in.malformed("a change of kind " + kind);
-        };
+        in.check(kind >= 1 && kind <= KINDS.size(), "a change of kind ", kind);
+        return KINDS.get(kind - 1);
     }
 }

@@ -5,7 +5,6 @@ import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -102,14 +101,11 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
         if (row == null) {
             return ZERO;
         }
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "the cluster's time");
+        ByteReader in = new ByteReader(row, "the cluster's time");
         int version = in.version(VERSION);
         long millis = in.counter();
         long term = in.counter();
-        List<LeaderlessTime> leaderless = new ArrayList<>();
-        for (int left = in.count(2 * Long.BYTES); left > 0; left--) {
-            leaderless.add(new LeaderlessTime(in.counter(), in.counter()));
-        }
+        List<LeaderlessTime> leaderless = in.list(2 * Long.BYTES, one -> new LeaderlessTime(one.counter(), one.counter()));
         long leaderSince = version == WITHOUT_LEADER ? 0 : in.counter();
         in.end();
         return new ClusterTime(millis, term, leaderless, leaderSince);

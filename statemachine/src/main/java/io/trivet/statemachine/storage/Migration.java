@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
         if (row == null) {
             return null;
         }
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "migration");
+        ByteReader in = new ByteReader(row, "migration");
         in.version(VERSION);
         Migration migration = new Migration(in.number(), in.bool() ? in.bytes() : null, in.counter());
         in.end();
@@ -60,16 +59,8 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
             batch.delete(Family.META, ROW);
             return;
         }
-        byte[] nextKey = migration.nextKey;
-        ByteWriter out = new ByteWriter(32)
-                .unsignedByte(VERSION)
-                .number(migration.source)
-                .bool(nextKey != null);
-        batch.put(
-                Family.META,
-                ROW,
-                (nextKey == null ? out : out.bytes(nextKey))
-                        .counter(migration.longValues)
-                        .toBytes());
+        ByteWriter out = new ByteWriter(32).unsignedByte(VERSION).number(migration.source);
+        out.optionalBytes(migration.nextKey).counter(migration.longValues);
+        batch.put(Family.META, ROW, out.toBytes());
     }
 }

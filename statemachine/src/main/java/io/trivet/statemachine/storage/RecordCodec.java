@@ -121,7 +121,7 @@ public final class RecordCodec {
 
     /** As {@link #decode(byte[])}, but only what a range needs, and the value stays in the row. One that is stored apart is empty. */
     public static RecordFields fields(byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), WHAT);
+        ByteReader in = new ByteReader(row, WHAT);
         int flags = flags(in);
         Version version = version(in, flags);
         if ((flags & HAS_TIME) != 0) {

@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
-import java.nio.ByteBuffer;
 
 /**
  * Where the store stands: the one row of {@code meta} that is written with every batch.
@@ -70,7 +69,7 @@ public record StoreState(
 
     /** @throws StoreException when the bytes are of a newer format or malformed */
     public static StoreState decode(byte[] row) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(row), "the store's state");
+        ByteReader in = new ByteReader(row, "the store's state");
         in.version(VERSION);
         StoreState state =
                 new StoreState(in.counter(), in.counter(), in.counter(), in.counter(), in.counter(), in.counter());

@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.ByteReader;
-import java.nio.ByteBuffer;
 
 /**
  * Which version of its key a record is: what its row says before the content.
@@ -15,6 +14,6 @@ public record Version(long modRevision, long createRevision, long number, int or
 
     /** Reads it from a record's row, and nothing behind it. */
     public static Version of(byte[] row) {
-        return RecordCodec.version(new ByteReader(ByteBuffer.wrap(row), RecordCodec.WHAT));
+        return RecordCodec.version(new ByteReader(row, RecordCodec.WHAT));
     }
 }
