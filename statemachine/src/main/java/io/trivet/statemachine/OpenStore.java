@@ -77,13 +77,8 @@ record OpenStore(
                 new GarbageCollector(database, options));
     }
 
-    /** @throws StoreException when applying failed before */
-    void requireHealthy() {
-        applier.requireHealthy();
-    }
-
     void checkpoint(Path folder) {
-        requireHealthy();
+        applier.requireHealthy();
         database.flush();
         database.checkpoint(folder);
     }

@@ -331,7 +331,7 @@ public final class Store implements AutoCloseable {
      *     storage fails, the store may then be closed
      */
     public void replaceWith(Path checkpointDirectory) {
-        run(OpenStore::requireHealthy);
+        run(live -> live.applier().requireHealthy());
         prepare(checkpointDirectory);
         long revision = revision();
         boolean wasMigrating = migration() != null;
@@ -463,18 +463,12 @@ public final class Store implements AutoCloseable {
         try {
             if (!closed) {
                 closed = true;
-                flushAndClose(live.database());
+                try (Database database = live.database()) {
+                    database.flush();
+                }
             }
         } finally {
             inUse.writeLock().unlock();
-        }
-    }
-
-    private static void flushAndClose(Database database) {
-        try {
-            database.flush();
-        } finally {
-            database.close();
         }
     }
 

@@ -40,7 +40,7 @@ public final class RestoredStore {
                 Batch batch = database.batch()) {
             StoreState state = Meta.open(database);
             Meta.putState(batch, Rebase.into(database, batch, state, new Leases(database), Meta.level(database), bump));
-            if (!Migration.isCopying(database)) {
+            if (!Migration.isPartial(Migration.of(database))) {
                 Migration.put(batch, null); // a whole copy is of use, even if etcd is gone
             }
             Meta.transfer(batch, clusterId);

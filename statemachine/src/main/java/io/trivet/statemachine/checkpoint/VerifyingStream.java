@@ -4,9 +4,9 @@ import io.trivet.statemachine.command.StoreException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -31,23 +31,15 @@ public final class VerifyingStream extends FilterOutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         isEmpty = false;
         out.write(bytes, offset, length);
-        int digested = last.length + length - BackupFile.TRAILER_BYTES;
-        if (digested <= 0) {
-            last = joined(last, bytes, offset, length);
-        } else if (digested < last.length) {
-            digest.update(last, 0, digested);
-            last = joined(Arrays.copyOfRange(last, digested, last.length), bytes, offset, length);
-        } else {
-            digest.update(last);
-            digest.update(bytes, offset, digested - last.length);
-            last = Arrays.copyOfRange(bytes, offset + digested - last.length, offset + length);
-        }
-    }
-
-    private static byte[] joined(byte[] first, byte[] bytes, int offset, int length) {
-        byte[] all = Arrays.copyOf(first, first.length + length);
-        System.arraycopy(bytes, offset, all, first.length, length);
-        return all;
+        int digested = Math.max(0, last.length + length - BackupFile.TRAILER_BYTES);
+        int ofLast = Math.min(digested, last.length);
+        int ofNew = digested - ofLast;
+        digest.update(last, 0, ofLast);
+        digest.update(bytes, offset, ofNew);
+        last = ByteBuffer.allocate(last.length + length - digested)
+                .put(last, ofLast, last.length - ofLast)
+                .put(bytes, offset + ofNew, length - ofNew)
+                .array();
     }
 
     /** Whether nothing was written yet. */

@@ -403,11 +403,7 @@ public final class Database implements RowSource, AutoCloseable {
     }
 
     ColumnFamilyHandle family(Family family) {
-        ColumnFamilyHandle handle = families.get(family);
-        if (handle == null) {
-            throw new AssertionError(family);
-        }
-        return handle;
+        return Objects.requireNonNull(families.get(family));
     }
 
     DeletedRanges deletedRanges(Family family) {

@@ -94,32 +94,21 @@ public final class DatabaseFiles {
     }
 
     List<Blobs> blobFiles() {
-        database.checkOpen();
-        try {
-            return BLOB_FILE
-                    .matcher(rocks.getProperty(database.family(Family.VALUES), "rocksdb.sstables"))
-                    .results()
-                    .map(line -> new Blobs(
-                            Long.parseLong(line.group(1)),
-                            Long.parseLong(line.group(2)),
-                            Long.parseLong(line.group(3))))
-                    .toList();
-        } catch (RocksDBException e) {
-            throw Database.failed("ask RocksDB for its blob files", e);
-        }
+        String files = ask("its blob files", () -> rocks.getProperty(database.family(Family.VALUES), "rocksdb.sstables"));
+        return BLOB_FILE
+                .matcher(files)
+                .results()
+                .map(line -> new Blobs(
+                        Long.parseLong(line.group(1)), Long.parseLong(line.group(2)), Long.parseLong(line.group(3))))
+                .toList();
     }
 
     /** The table files and blob files that the database consists of now. One that is still being written is not among them. */
     public List<Path> immutable() {
-        database.checkOpen();
-        try {
-            return rocks.getLiveFiles(false).files.stream()
-                    .map(name -> Path.of(database.folder().toString(), name))
-                    .filter(ImmutableFiles::isOne)
-                    .toList();
-        } catch (RocksDBException e) {
-            throw Database.failed("ask RocksDB for its files", e);
-        }
+        return ask("its files", () -> rocks.getLiveFiles(false)).files.stream()
+                .map(name -> Path.of(database.folder().toString(), name))
+                .filter(ImmutableFiles::isOne)
+                .toList();
     }
 
     /**
@@ -161,12 +150,7 @@ public final class DatabaseFiles {
 
     /** Over all families. */
     private long sum(String property) {
-        database.checkOpen();
-        try {
-            return rocks.getAggregatedLongProperty(property);
-        } catch (RocksDBException e) {
-            throw Database.failed("ask RocksDB for " + property, e);
-        }
+        return ask(property, () -> rocks.getAggregatedLongProperty(property));
     }
 
     /** Of the whole database, which any family tells. */
@@ -175,11 +159,19 @@ public final class DatabaseFiles {
     }
 
     private long property(Family family, String property) {
+        return ask(property, () -> rocks.getLongProperty(database.family(family), property));
+    }
+
+    private interface Question<T> {
+        T ask() throws RocksDBException;
+    }
+
+    private <T> T ask(String what, Question<T> question) {
         database.checkOpen();
         try {
-            return rocks.getLongProperty(database.family(family), property);
+            return question.ask();
         } catch (RocksDBException e) {
-            throw Database.failed("ask RocksDB for " + property, e);
+            throw Database.failed("ask RocksDB for " + what, e);
         }
     }
 

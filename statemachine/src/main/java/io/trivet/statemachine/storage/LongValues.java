@@ -86,15 +86,9 @@ public final class LongValues {
 
     private static byte[] checked(byte[] row, byte @Nullable [] value) {
         if (value == null || value.length != RecordCodec.bytesApart(row)) {
-            throw lost(row);
+            throw new StoreException("the store has lost the value of revision " + Version.of(row).modRevision());
         }
         return value;
-    }
-
-    /** What to throw when the value of a readable row is missing. */
-    public static StoreException lost(byte[] row) {
-        return new StoreException(
-                "the store has lost the value of revision " + Version.of(row).modRevision());
     }
 
     /** Puts the value of a new whole row into a batch, if it is long. Returns the row to store. */

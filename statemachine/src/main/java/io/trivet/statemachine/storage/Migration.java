@@ -43,11 +43,6 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
         Meta.putNumber(batch, FINISHED, revision);
     }
 
-    /** Whether records may change without a new revision. */
-    public static boolean isCopying(RowSource rows) {
-        return isPartial(of(rows));
-    }
-
     /** Whether there is a migration, and it has not copied all keys yet. */
     public static boolean isPartial(@Nullable Migration migration) {
         return migration != null && migration.nextKey != null;
