@@ -30,7 +30,8 @@ class LeaderClockTest {
     private static final long DAY = 86_400 * SECOND;
     private static final long NOW = 20_000 * DAY;
     private static final Write ORDER = new Write(
-            new Command.Transaction(List.of(), List.of(new Operation.Add(key("booked"), 1, Lifetime.FOREVER)), List.of()),
+            new Command.Transaction(
+                    List.of(), List.of(new Operation.Add(key("booked"), 1, Lifetime.FOREVER)), List.of()),
             null,
             new IdempotencyKey(key("order-17"), new byte[] {1}),
             null);

@@ -69,7 +69,8 @@ public record Membership(long index, List<Member> members, List<String> removed)
     static Membership read(ByteReader in, boolean hasObservers) {
         long index = in.counter();
         List<Member> members = in.list(
-                LEAST_MEMBER_BYTES, one -> new Member(one.text(), one.text(), one.text(), one.text(), hasObservers && one.bool()));
+                LEAST_MEMBER_BYTES,
+                one -> new Member(one.text(), one.text(), one.text(), one.text(), hasObservers && one.bool()));
         return new Membership(index, members, in.list(Integer.BYTES, ByteReader::text));
     }
 }

@@ -166,7 +166,8 @@ public final class ProposalCodec {
             case Command.EndLease.KIND -> new Command.EndLease(in.counter());
             case Command.Expire.KIND -> Command.Expire.read(in);
             case Command.CreateToken.KIND -> Command.CreateToken.read(in);
-            case Command.ChangeToken.KIND -> new Command.ChangeToken(in.text(), in.list(Permission.LEAST_BYTES, Permission::read));
+            case Command.ChangeToken.KIND ->
+                new Command.ChangeToken(in.text(), in.list(Permission.LEAST_BYTES, Permission::read));
             case Command.DeleteToken.KIND -> new Command.DeleteToken(in.text());
             case Command.ChangeAccounts.KIND -> new Command.ChangeAccounts(in.counter(), AccountChange.read(in));
             case Command.Compact.KIND -> new Command.Compact(in.counter());

@@ -154,7 +154,8 @@ public final class ExpiryRows {
     }
 
     private static Cursor keyRows(RowSource rows, long lease, byte[] start) {
-        return rows.rows(Family.META, keyOfLease(lease, start), KeyRange.behindPrefix(Meta.rowKey(KEY_OF_LEASE, lease)));
+        return rows.rows(
+                Family.META, keyOfLease(lease, start), KeyRange.behindPrefix(Meta.rowKey(KEY_OF_LEASE, lease)));
     }
 
     /** Takes the keys of leases. */

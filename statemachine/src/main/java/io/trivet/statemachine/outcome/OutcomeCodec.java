@@ -134,8 +134,9 @@ public final class OutcomeCodec {
             case REFUSED -> new Outcome.ConditionFailed(in.counter(), in.counter());
             case COMPACTED -> new Outcome.Compacted(in.counter(), in.counter());
             case MEMBERS_CHANGED -> new Outcome.MembersChanged(in.counter(), in.bool());
-            case TRANSACTED -> new Outcome.Transacted(
-                    in.counter(), in.bool(), in.list(OperationResult.LEAST_BYTES, OperationResult::read));
+            case TRANSACTED ->
+                new Outcome.Transacted(
+                        in.counter(), in.bool(), in.list(OperationResult.LEAST_BYTES, OperationResult::read));
             case REJECTED -> {
                 long revision = in.counter();
                 int reason = in.unsignedByte();

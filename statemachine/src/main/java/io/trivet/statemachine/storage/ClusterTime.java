@@ -105,7 +105,8 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
         int version = in.version(VERSION);
         long millis = in.counter();
         long term = in.counter();
-        List<LeaderlessTime> leaderless = in.list(2 * Long.BYTES, one -> new LeaderlessTime(one.counter(), one.counter()));
+        List<LeaderlessTime> leaderless =
+                in.list(2 * Long.BYTES, one -> new LeaderlessTime(one.counter(), one.counter()));
         long leaderSince = version == WITHOUT_LEADER ? 0 : in.counter();
         in.end();
         return new ClusterTime(millis, term, leaderless, leaderSince);

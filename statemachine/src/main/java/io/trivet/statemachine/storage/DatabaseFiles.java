@@ -94,7 +94,8 @@ public final class DatabaseFiles {
     }
 
     List<Blobs> blobFiles() {
-        String files = ask("its blob files", () -> rocks.getProperty(database.family(Family.VALUES), "rocksdb.sstables"));
+        String files =
+                ask("its blob files", () -> rocks.getProperty(database.family(Family.VALUES), "rocksdb.sstables"));
         return BLOB_FILE
                 .matcher(files)
                 .results()

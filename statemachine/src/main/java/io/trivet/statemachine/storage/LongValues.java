@@ -86,7 +86,8 @@ public final class LongValues {
 
     private static byte[] checked(byte[] row, byte @Nullable [] value) {
         if (value == null || value.length != RecordCodec.bytesApart(row)) {
-            throw new StoreException("the store has lost the value of revision " + Version.of(row).modRevision());
+            throw new StoreException("the store has lost the value of revision "
+                    + Version.of(row).modRevision());
         }
         return value;
     }

@@ -71,7 +71,8 @@ class SpaceGateTest implements OwnCondition {
         Outcome refusal = new Outcome.OutOfSpace(1, "n1 has no space for more data: full");
         assertEquals(refusal, append(PUT));
         assertEquals(List.of(refusal), append(List.of(once("new"))));
-        assertEquals(refusal, append(transaction(new Operation.Delete(KEY), new Operation.Add(KEY, 1, Lifetime.FOREVER))));
+        assertEquals(
+                refusal, append(transaction(new Operation.Delete(KEY), new Operation.Add(KEY, 1, Lifetime.FOREVER))));
         assertEquals(entries, node.store.appliedIndex());
 
         assertEquals(
