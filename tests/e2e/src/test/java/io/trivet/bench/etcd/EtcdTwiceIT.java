@@ -3,6 +3,7 @@ package io.trivet.bench.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.trivet.testing.Rounds;
 import io.trivet.torture.workload.Seed;
 import java.util.List;
 import java.util.Random;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("release:etcd-comparison")
 class EtcdTwiceIT {
 
-    private static final int LIES = 30;
+    private static final int LIES = Rounds.count(10);
 
     private static Systems systems;
     private static Api second;
