@@ -126,8 +126,7 @@ final class AdminJson {
                 Map.copyOf(reasons));
     }
 
-    static LogLevels logLevels(Answer answer) {
-        JsonNode json = Json.body(answer);
+    static LogLevels logLevels(JsonNode json) {
         return new LogLevels(json.path("node").asText(), all(json.path("loggers"), AdminJson::logger));
     }
 

@@ -66,10 +66,20 @@ public final class AsyncTrivetClient {
         return options;
     }
 
-    private static void expect(Answer answer, int status) {
-        if (answer.status() != status) {
+    private static Answer ok(Answer answer) {
+        if (answer.status() != 200) {
             throw TrivetException.of(answer);
         }
+        return answer;
+    }
+
+    private Call reading(String path) {
+        return new Call(Kind.READ, "GET", path, timeout);
+    }
+
+    /** Sends a call whose response is JSON. */
+    private <T> CompletableFuture<T> send(Call call, Function<JsonNode, T> result) {
+        return transport.send(call, answer -> result.apply(Json.body(done(answer))));
     }
 
     public CompletableFuture<Optional<KeyValue>> get(String key, Consumer<GetOptions> options) {
@@ -82,8 +92,7 @@ public final class AsyncTrivetClient {
             } else if (answer.code().equals("key_not_found")) {
                 return Optional.empty();
             }
-            expect(answer, 200);
-            return Optional.of(Json.record(key, answer));
+            return Optional.of(Json.record(key, ok(answer)));
         });
     }
 
@@ -176,13 +185,12 @@ public final class AsyncTrivetClient {
         }
         String[] next = page.next().split(":", 2);
         int limit = Integer.parseInt(next[0]);
-        Call call = new Call(Kind.READ, "GET", RECORDS, timeout).query("cursor", next[1]);
+        Call call = reading(RECORDS).query("cursor", next[1]);
         return transport.send(limit == 0 ? call : call.query("limit", next[0]), answer -> page(answer, limit));
     }
 
     private static Page page(Answer answer, int limit) {
-        expect(answer, 200);
-        JsonNode json = Json.body(answer);
+        JsonNode json = Json.body(ok(answer));
         String cursor = json.path("cursor").textValue();
         return new Page(
                 json.path("revision").asLong(),
@@ -192,12 +200,9 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Long> count(Range range, Consumer<ReadOptions<?>> options) {
-        ReadOptions<?> chosen = new GetOptions();
-        options.accept(chosen);
-        return transport.send(rangeRead(RECORDS, range, chosen).query("count_only", "true"), answer -> {
-            expect(answer, 200);
-            return Json.body(answer).path("count").asLong();
-        });
+        Call call = rangeRead(RECORDS, range, filled(new GetOptions(), options)).query("count_only", "true");
+        return transport.send(
+                call, answer -> Json.body(ok(answer)).path("count").asLong());
     }
 
     public CompletableFuture<TransactionResult> transact(Transaction transaction, Consumer<WriteOptions> options) {
@@ -246,21 +251,16 @@ public final class AsyncTrivetClient {
     }
 
     private <T> CompletableFuture<T> read(String path, Function<JsonNode, T> result) {
-        return transport.send(new Call(Kind.READ, "GET", path, timeout), answer -> {
-            expect(answer, 200);
-            return result.apply(Json.body(answer));
-        });
+        return transport.send(reading(path), answer -> result.apply(Json.body(ok(answer))));
     }
 
     private <T> CompletableFuture<Optional<T>> find(
             String path, String id, String missing, Function<JsonNode, T> result) {
-        return transport.send(new Call(Kind.READ, "GET", path + "/" + Json.path(id), timeout), answer -> {
-            if (answer.code().equals(missing)) {
-                return Optional.empty();
-            }
-            expect(answer, 200);
-            return Optional.of(result.apply(Json.body(answer)));
-        });
+        return transport.send(
+                reading(path + "/" + Json.path(id)),
+                answer -> answer.code().equals(missing)
+                        ? Optional.empty()
+                        : Optional.of(result.apply(Json.body(ok(answer)))));
     }
 
     /** Cancelling the future gives up the place in the queue. */
@@ -269,18 +269,14 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<LockList> locks(Range range, Consumer<ListOptions> options) {
-        Call call = rangeRead(LOCKS, range, filled(new ListOptions(), options));
-        return transport.send(call, answer -> AdminJson.locks(Json.body(done(answer))));
+        return send(rangeRead(LOCKS, range, filled(new ListOptions(), options)), AdminJson::locks);
     }
 
     public CompletableFuture<ClusterStatus> status() {
-        Call call = new Call(Kind.READ, "GET", CLUSTER, timeout)
+        Call call = reading(CLUSTER)
                 .withoutTimeoutParameter()
                 .untilOneGives(answer -> answer.status() == 200 && AdminJson.hasLeader(answer));
-        return transport.send(call, answer -> {
-            expect(answer, 200);
-            return AdminJson.status(answer);
-        });
+        return transport.send(call, answer -> AdminJson.status(ok(answer)));
     }
 
     public CompletableFuture<Void> addMember(String id, String raft, String http) {
@@ -315,13 +311,12 @@ public final class AsyncTrivetClient {
 
     /** A second check does no harm, so the call is repeated. */
     public CompletableFuture<Long> check() {
-        return transport.send(
-                new Call(Kind.REPEATABLE_WRITE, "POST", CLUSTER + "/check", timeout),
-                answer -> Json.body(done(answer)).path("index").asLong());
+        Call call = new Call(Kind.REPEATABLE_WRITE, "POST", CLUSTER + "/check", timeout);
+        return send(call, json -> json.path("index").asLong());
     }
 
     public CompletableFuture<Takeover> takeoverPlan() {
-        return takeover(new Call(Kind.READ, "GET", TAKEOVER, timeout));
+        return takeover(reading(TAKEOVER));
     }
 
     /** The same request again gets the same answer, so the call is repeated. */
@@ -333,32 +328,27 @@ public final class AsyncTrivetClient {
 
     /** The node waits for the members that are silent, so one attempt gets the whole timeout. */
     private CompletableFuture<Takeover> takeover(Call call) {
-        return transport.send(
-                call.preparedIn(timeout).withoutTimeoutParameter(),
-                answer -> AdminJson.takeover(Json.body(done(answer))));
+        return send(call.preparedIn(timeout).withoutTimeoutParameter(), AdminJson::takeover);
     }
 
     public CompletableFuture<NodeLoad> load() {
-        Call call = new Call(Kind.READ, "GET", "/v1/load", timeout).withoutTimeoutParameter();
-        return transport.send(call, answer -> AdminJson.load(Json.body(done(answer))));
+        return send(reading("/v1/load").withoutTimeoutParameter(), AdminJson::load);
     }
 
     public CompletableFuture<List<NodeLoad>> clusterLoad() {
-        Call call = new Call(Kind.READ, "GET", CLUSTER + "/load", timeout).withoutTimeoutParameter();
-        return transport.send(
-                call, answer -> AdminJson.all(Json.body(done(answer)).path("nodes"), AdminJson::load));
+        Call call = reading(CLUSTER + "/load").withoutTimeoutParameter();
+        return send(call, json -> AdminJson.all(json.path("nodes"), AdminJson::load));
     }
 
     public CompletableFuture<ClusterHistory> history(Instant after) {
-        Call call = new Call(Kind.READ, "GET", CLUSTER + "/history", timeout)
+        Call call = reading(CLUSTER + "/history")
                 .withoutTimeoutParameter()
                 .query("after", String.valueOf(after.isBefore(Instant.EPOCH) ? 0 : after.toEpochMilli()));
-        return transport.send(call, answer -> AdminJson.history(Json.body(done(answer))));
+        return send(call, AdminJson::history);
     }
 
     public CompletableFuture<LogLevels> logLevels() {
-        Call call = new Call(Kind.READ, "GET", LOG_LEVEL, timeout).withoutTimeoutParameter();
-        return transport.send(call, answer -> AdminJson.logLevels(done(answer)));
+        return send(reading(LOG_LEVEL).withoutTimeoutParameter(), AdminJson::logLevels);
     }
 
     public CompletableFuture<LogLevels> changeLogLevel(String logger, String level, Duration ttl) {
@@ -374,7 +364,7 @@ public final class AsyncTrivetClient {
         Call call = new Call(Kind.WRITE, "PUT", LOG_LEVEL, timeout)
                 .withoutTimeoutParameter()
                 .body(Json.bytes(body));
-        return transport.send(call, answer -> AdminJson.logLevels(done(answer)));
+        return send(call, AdminJson::logLevels);
     }
 
     /** These have no idempotency keys, so they are repeated only if they have certainly not been done. */
@@ -396,11 +386,10 @@ public final class AsyncTrivetClient {
 
     private CompletableFuture<Token.Created> createToken(ObjectNode body) {
         Call call = new Call(Kind.WRITE, "POST", TOKENS, timeout).body(Json.bytes(body));
-        return transport.send(call, answer -> {
-            JsonNode created = Json.body(done(answer));
-            return new Token.Created(
-                    created.path("id").asText(), created.path("token").asText());
-        });
+        return send(
+                call,
+                json -> new Token.Created(
+                        json.path("id").asText(), json.path("token").asText()));
     }
 
     public CompletableFuture<List<Token>> tokens() {
@@ -418,7 +407,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<Token> changeToken(String id, Permission... allow) {
         Call call = new Call(Kind.WRITE, "PUT", TOKENS + "/" + Json.path(id), timeout)
                 .body(Json.bytes(AdminJson.allow(List.of(allow))));
-        return transport.send(call, answer -> AdminJson.token(Json.body(done(answer))));
+        return send(call, AdminJson::token);
     }
 
     /** A token ends once, so the call is repeated; if there is none then, an earlier attempt has ended it. */
@@ -429,16 +418,11 @@ public final class AsyncTrivetClient {
 
     /** The stream is written to by one thread at a time, and stays open. */
     public CompletableFuture<Long> backup(OutputStream out, Duration patience) {
-        return backup(
-                new Call(Kind.READ, "GET", SNAPSHOT, timeout), out, patience, answer -> answer.number("Kv-Revision"));
+        return backup(reading(SNAPSHOT), out, patience, answer -> answer.number("Kv-Revision"));
     }
 
     public CompletableFuture<Optional<Duration>> staleBackup(OutputStream out, Duration patience) {
-        return backup(
-                new Call(Kind.READ, "GET", SNAPSHOT, timeout).query("consistency", "stale"),
-                out,
-                patience,
-                AsyncTrivetClient::staleness);
+        return backup(reading(SNAPSHOT).query("consistency", "stale"), out, patience, AsyncTrivetClient::staleness);
     }
 
     private static Optional<Duration> staleness(Answer answer) {
@@ -463,7 +447,7 @@ public final class AsyncTrivetClient {
         });
         CompletableFuture<Answer> answered = transport.send(call);
         CompletableFuture<T> whole = answered.thenCompose(answer -> {
-            expect(answer, 200);
+            ok(answer);
             return Objects.requireNonNull(download.get()).begin().handle((done, failure) -> {
                 if (failure != null) {
                     throw new TrivetException("the backup was cut off" + Answer.reason(failure), 200, "", failure);

@@ -11,7 +11,7 @@ import java.util.Locale;
  * }</pre>
  */
 public final class Compare {
-    private final ObjectNode json = Json.object();
+    private final ObjectNode json;
 
     /** How a number has to be: equal, not equal, less than, less or equal, greater than, greater or equal. */
     public enum Relation {
@@ -23,36 +23,32 @@ public final class Compare {
         GE
     }
 
-    private Compare(String key) {
-        Json.put(json, "key", key);
+    private Compare(ObjectNode json) {
+        this.json = json;
+    }
+
+    private static ObjectNode about(String key) {
+        return Json.put(Json.object(), "key", key);
     }
 
     /** The key has a record. */
     public static Compare exists(String key) {
-        Compare compare = new Compare(key);
-        compare.json.put("exists", true);
-        return compare;
+        return new Compare(about(key).put("exists", true));
     }
 
     /** The key has no record. */
     public static Compare absent(String key) {
-        Compare compare = new Compare(key);
-        compare.json.put("exists", false);
-        return compare;
+        return new Compare(about(key).put("exists", false));
     }
 
     /** The key has this text. */
     public static Compare value(String key, String value) {
-        Compare compare = new Compare(key);
-        compare.json.put("value", value);
-        return compare;
+        return new Compare(about(key).put("value", value));
     }
 
     /** The key has this value. */
     public static Compare value(String key, byte[] value) {
-        Compare compare = new Compare(key);
-        Json.put(compare.json, "value", value);
-        return compare;
+        return new Compare(Json.put(about(key), "value", value));
     }
 
     /** The revision that wrote the record. */
@@ -71,13 +67,13 @@ public final class Compare {
     }
 
     private static Compare number(String key, String field, Relation relation, long number) {
-        Compare compare = new Compare(key);
+        ObjectNode json = about(key);
         if (relation == Relation.EQ) {
-            compare.json.put(field, number);
+            json.put(field, number);
         } else {
-            compare.json.putObject(field).put(relation.name().toLowerCase(Locale.ROOT), number);
+            json.putObject(field).put(relation.name().toLowerCase(Locale.ROOT), number);
         }
-        return compare;
+        return new Compare(json);
     }
 
     ObjectNode json() {

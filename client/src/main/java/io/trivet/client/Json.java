@@ -91,16 +91,12 @@ final class Json {
         return Keys.of(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    static void put(ObjectNode json, String name, String key) {
-        if (Keys.isText(key)) {
-            json.put(name, key);
-        } else {
-            json.put(name + "_base64", Base64.getEncoder().encodeToString(Keys.bytes(key)));
-        }
+    static ObjectNode put(ObjectNode json, String name, String key) {
+        return Keys.isText(key) ? json.put(name, key) : put(json, name, Keys.bytes(key));
     }
 
-    static void put(ObjectNode json, String name, byte[] value) {
-        json.put(name + "_base64", Base64.getEncoder().encodeToString(value));
+    static ObjectNode put(ObjectNode json, String name, byte[] value) {
+        return json.put(name + "_base64", Base64.getEncoder().encodeToString(value));
     }
 
     private static byte[] bytes(JsonNode json, String name) {

@@ -3,7 +3,6 @@ package io.trivet.client;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
@@ -54,26 +53,21 @@ public final class Keys {
         key.codePoints().forEach(character -> {
             if (character >= ESCAPE + 0x80 && character <= ESCAPE + 0xFF) {
                 bytes.write(character);
+            } else if (isSurrogate(character)) {
+                throw new IllegalArgumentException("the key has half of a surrogate pair");
             } else {
-                bytes.writeBytes(encoded(Character.toString(character)));
+                bytes.writeBytes(Character.toString(character).getBytes(StandardCharsets.UTF_8));
             }
         });
         return bytes.toByteArray();
     }
 
-    private static byte[] encoded(String character) {
-        try {
-            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(character));
-            byte[] bytes = new byte[encoded.remaining()];
-            encoded.get(bytes);
-            return bytes;
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the key has half of a surrogate pair", e);
-        }
+    private static boolean isSurrogate(int character) {
+        return character >= 0xD800 && character <= 0xDFFF;
     }
 
     /** Whether a key is text, and can stand in JSON as it is. */
     public static boolean isText(String key) {
-        return key.codePoints().noneMatch(character -> character >= 0xD800 && character <= 0xDFFF);
+        return key.codePoints().noneMatch(Keys::isSurrogate);
     }
 }
