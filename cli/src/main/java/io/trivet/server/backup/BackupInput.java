@@ -52,8 +52,7 @@ public final class BackupInput implements AutoCloseable {
             if (input != null) {
                 input.close();
             }
-            throw new BackupException(
-                    Kind.DISK, "cannot keep what comes from " + named + " in " + directory + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot keep what comes from " + named + " in " + directory, e);
         }
     }
 

@@ -27,8 +27,7 @@ final class BackupName {
     static String of(CheckpointManifest manifest, Instant time) throws BackupException {
         String name = manifest.clusterId() + "-" + TIME.format(time) + "-" + manifest.revision() + ".trivet";
         if (!isOf(manifest.clusterId(), name)) {
-            throw new BackupException(
-                    Kind.NOT_A_BACKUP, "no file can be named after the cluster '" + manifest.clusterId() + "'", null);
+            throw Kind.NOT_A_BACKUP.because("no file can be named after the cluster '" + manifest.clusterId() + "'");
         }
         return name;
     }

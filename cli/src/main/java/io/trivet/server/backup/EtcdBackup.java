@@ -7,7 +7,6 @@ import io.trivet.server.migration.EtcdImport;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -34,10 +33,9 @@ public record EtcdBackup(
     }
 
     private static BackupException failed(Path path, IOException e) {
-        String message = e instanceof EtcdFileException
-                ? "etcd's file " + path + " " + e.getMessage()
-                : "cannot read " + path + ": " + Disk.reason(e);
-        return new BackupException(Kind.NOT_A_BACKUP, message, e);
+        return e instanceof EtcdFileException
+                ? Kind.NOT_A_BACKUP.because("etcd's file " + path + " " + e.getMessage(), e)
+                : Kind.NOT_A_BACKUP.failed("cannot read " + path, e);
     }
 
     @Override
@@ -69,10 +67,8 @@ public record EtcdBackup(
             EtcdFile file = new EtcdFile(channel);
             EtcdImport.run(file, revision(), limits, store, progress);
             if (!file.verify(read -> {}).equals(digest)) {
-                throw new BackupException(
-                        Kind.NOT_A_BACKUP,
-                        path + " has changed while it was read; stop that etcd, or use migrate",
-                        null);
+                throw Kind.NOT_A_BACKUP.because(
+                        path + " has changed while it was read; stop that etcd, or use migrate");
             }
         } catch (IOException e) {
             throw failed(path, e);

@@ -73,16 +73,14 @@ public final class ExtractedBackup implements AutoCloseable {
     }
 
     static BackupException damaged(Path file, StoreException e) {
-        return new BackupException(
-                Kind.NOT_A_BACKUP, "the digests of " + file + " are right, but its store is not: " + e.getMessage(), e);
+        return Kind.NOT_A_BACKUP.failed("the digests of " + file + " are right, but its store is not", e);
     }
 
     private static Path makeFolder(Path parent) throws BackupException {
         try {
             return Files.createTempDirectory(parent, ".trivet-backup-");
         } catch (IOException e) {
-            throw new BackupException(
-                    Kind.DISK, "cannot make a temporary folder in " + parent + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot make a temporary folder in " + parent, e);
         }
     }
 
@@ -92,9 +90,9 @@ public final class ExtractedBackup implements AutoCloseable {
             Disk.makeFolders(Disk.parent(folder));
             backup.extract(folder, progress);
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot make " + Disk.parent(folder) + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot make " + Disk.parent(folder), e);
         } catch (StoreException e) {
-            throw new BackupException(Kind.DISK, String.valueOf(e.getMessage()), e);
+            throw Kind.DISK.because(e);
         }
     }
 

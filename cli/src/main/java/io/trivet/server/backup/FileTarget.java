@@ -24,15 +24,12 @@ public final class FileTarget implements Target {
 
     private void requireFree() throws BackupException {
         if (Files.isDirectory(file)) {
-            throw new BackupException(
-                    Kind.IN_THE_WAY,
-                    file + " is a folder; name a file, or add --keep N to save one backup after the other there",
-                    null);
+            throw Kind.IN_THE_WAY.because(
+                    file + " is a folder; name a file, or add --keep N to save one backup after the other there");
         } else if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new BackupException(Kind.IN_THE_WAY, file + " is a device, and no file to save a backup as", null);
+            throw Kind.IN_THE_WAY.because(file + " is a device, and no file to save a backup as");
         } else if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new BackupException(
-                    Kind.IN_THE_WAY, file + " exists already; use another name, or --force to replace it", null);
+            throw Kind.IN_THE_WAY.because(file + " exists already; use another name, or --force to replace it");
         }
     }
 

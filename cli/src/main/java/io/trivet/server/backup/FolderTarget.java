@@ -34,7 +34,7 @@ public final class FolderTarget implements Target {
      */
     public FolderTarget(Path folder, Clock clock) throws BackupException {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
-            throw new BackupException(Kind.IN_THE_WAY, folder + " is no folder, and --keep needs one", null);
+            throw Kind.IN_THE_WAY.because(folder + " is no folder, and --keep needs one");
         }
         this.folder = folder;
         this.clock = clock;
@@ -46,8 +46,7 @@ public final class FolderTarget implements Target {
                 }
             }
         } catch (IOException e) {
-            throw new BackupException(
-                    Kind.DISK, "cannot save backups in the folder " + folder + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot save backups in the folder " + folder, e);
         }
     }
 

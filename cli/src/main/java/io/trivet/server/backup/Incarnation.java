@@ -34,9 +34,9 @@ public record Incarnation(Membership members, long revision) {
                 return new Incarnation(Meta.membership(store), file.manifest().revision());
             }
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot extract " + backup + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot extract " + backup, e);
         } catch (StoreException e) {
-            throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
+            throw Kind.NOT_A_BACKUP.because(e);
         }
     }
 

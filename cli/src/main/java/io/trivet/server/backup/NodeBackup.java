@@ -50,7 +50,7 @@ public final class NodeBackup implements Source {
                     e.silentNodes().isEmpty() ? node + " gives no backup: " + e.detail() : ClientFailure.sentence(e);
             boolean lacksQuorum =
                     stale == null && Set.of("no_leader", "timeout").contains(e.code());
-            throw new BackupException(Kind.NODE, why + (lacksQuorum ? " (--stale takes what the node has)" : ""), e);
+            throw Kind.NODE.because(why + (lacksQuorum ? " (--stale takes what the node has)" : ""), e);
         }
     }
 

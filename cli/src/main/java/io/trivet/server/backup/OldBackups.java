@@ -53,11 +53,8 @@ public final class OldBackups {
         try {
             new OldBackups(saved, report).deleteBeyond(keep);
         } catch (IOException e) {
-            throw new BackupException(
-                    Kind.DISK,
-                    "the backup is saved, but old ones in " + Disk.parent(saved.file()) + " cannot be deleted: "
-                            + Disk.reason(e),
-                    e);
+            throw Kind.DISK.failed(
+                    "the backup is saved, but old ones in " + Disk.parent(saved.file()) + " cannot be deleted", e);
         }
     }
 

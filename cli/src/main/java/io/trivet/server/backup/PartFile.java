@@ -59,8 +59,7 @@ final class PartFile implements AutoCloseable {
                     channel.close();
                 } catch (FileAlreadyExistsException e) {
                     if (!deleteAbandoned(path)) {
-                        throw new BackupException(
-                                Kind.IN_THE_WAY, "another process is saving " + file + " just now", null);
+                        throw Kind.IN_THE_WAY.because("another process is saving " + file + " just now");
                     }
                 }
             }
@@ -103,7 +102,7 @@ final class PartFile implements AutoCloseable {
         } catch (IOException e) {
             throw cannotWrite(path, e);
         } catch (StoreException e) {
-            throw new BackupException(source.blame(), "what came is no backup: " + e.getMessage(), e);
+            throw source.blame().failed("what came is no backup", e);
         }
     }
 
@@ -112,8 +111,7 @@ final class PartFile implements AutoCloseable {
             return Verification.requireSound(new TrivetBackup(path, backup), work(), progress);
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP
-                    ? new BackupException(
-                            source.blame(), "the backup of " + source + " is refused: " + e.getMessage(), e)
+                    ? source.blame().failed("the backup of " + source + " is refused", e)
                     : e;
         }
     }
@@ -151,7 +149,7 @@ final class PartFile implements AutoCloseable {
     }
 
     private static BackupException cannotWrite(Path path, IOException e) {
-        return new BackupException(Kind.DISK, "cannot write " + path + ": " + Disk.reason(e), e);
+        return Kind.DISK.failed("cannot write " + path, e);
     }
 
     private static final class Counting extends FilterOutputStream {

@@ -3,7 +3,6 @@ package io.trivet.server.backup;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.AuditReport;
-import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -32,16 +31,16 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
 
     private static boolean isOfEtcd(Path file) throws BackupException {
         if (Files.isDirectory(file)) {
-            throw new BackupException(Kind.NOT_A_BACKUP, file + " is a directory" + advice(file), null);
+            throw Kind.NOT_A_BACKUP.because(file + " is a directory" + advice(file));
         }
         try (InputStream in = Files.newInputStream(file)) {
             FileKind kind = FileKind.of(in.readNBytes(FileKind.HEAD_BYTES));
             if (!kind.refusal().isEmpty()) {
-                throw new BackupException(Kind.NOT_A_BACKUP, file + " " + kind.refusal(), null);
+                throw Kind.NOT_A_BACKUP.because(file + " " + kind.refusal());
             }
             return kind == FileKind.ETCD;
         } catch (IOException e) {
-            throw new BackupException(Kind.NOT_A_BACKUP, "cannot read " + file + ": " + Disk.reason(e), e);
+            throw Kind.NOT_A_BACKUP.failed("cannot read " + file, e);
         }
     }
 

@@ -113,7 +113,7 @@ public final class Restore {
      */
     public Result run(Path file, Progress progress) throws BackupException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
-            throw new BackupException(Kind.DATA_FOLDER, root + " is a file, and no data folder", null);
+            throw Kind.DATA_FOLDER.because(root + " is a file, and no data folder");
         }
         requireElsewhere(file);
         Optional<NodeUser> owner = NodeUser.other(root);
@@ -175,7 +175,7 @@ public final class Restore {
         try {
             DataRemoval.clear(interrupted);
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot empty " + root + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot empty " + root, e);
         }
     }
 
@@ -184,10 +184,7 @@ public final class Restore {
         try {
             owner.ownAll(root);
         } catch (IOException e) {
-            throw new BackupException(
-                    Kind.DISK,
-                    "all is restored, but " + root + " cannot be given to " + owner.name() + ": " + Disk.reason(e),
-                    e);
+            throw Kind.DISK.failed("all is restored, but " + root + " cannot be given to " + owner.name(), e);
         }
     }
 
@@ -195,13 +192,11 @@ public final class Restore {
     private void requireElsewhere(Path file) throws BackupException {
         try {
             if (Files.exists(file) && Files.exists(root) && file.toRealPath().startsWith(root.toRealPath())) {
-                throw new BackupException(
-                        Kind.IN_THE_WAY,
-                        file + " lies in the data folder that it is to be restored to; move it elsewhere first",
-                        null);
+                throw Kind.IN_THE_WAY.because(
+                        file + " lies in the data folder that it is to be restored to; move it elsewhere first");
             }
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot look into " + root + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot look into " + root, e);
         }
     }
 
@@ -209,7 +204,7 @@ public final class Restore {
         try {
             return DataFolder.isUsed(root);
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot look into " + root + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot look into " + root, e);
         }
     }
 
@@ -222,11 +217,8 @@ public final class Restore {
 
     private void requirePermission(NodeIdentity identity) throws BackupException {
         if (!moveAside) {
-            throw new BackupException(
-                    Kind.DATA_FOLDER,
-                    "the data folder " + root + " holds " + identity.nodeId() + " of cluster " + identity.clusterId()
-                            + " already; --move-aside keeps it under another name",
-                    null);
+            throw Kind.DATA_FOLDER.because("the data folder " + root + " holds " + identity.nodeId() + " of cluster "
+                    + identity.clusterId() + " already; --move-aside keeps it under another name");
         }
     }
 
@@ -234,12 +226,9 @@ public final class Restore {
     private void requireNewRevisions(long used, long backedUp) throws BackupException {
         if (!isBumpChosen && used >= backedUp + bump) {
             long enough = ((used - backedUp) / DEFAULT_BUMP + 2) * DEFAULT_BUMP;
-            throw new BackupException(
-                    Kind.DATA_FOLDER,
-                    "the data folder " + root + " is at revision " + used
-                            + ", and the new cluster would use revisions above " + (backedUp + bump)
-                            + " again: give --bump-revision " + enough + ", on all members",
-                    null);
+            throw Kind.DATA_FOLDER.because("the data folder " + root + " is at revision " + used
+                    + ", and the new cluster would use revisions above " + (backedUp + bump)
+                    + " again: give --bump-revision " + enough + ", on all members");
         }
     }
 
@@ -268,13 +257,11 @@ public final class Restore {
             Disk.deleteTree(work()); // of a restore that was interrupted
             long usable = Files.getFileStore(existing()).getUsableSpace();
             if (usable < bytes) {
-                throw new BackupException(
-                        Kind.DISK,
-                        "the restore needs " + bytes + " bytes on the disk of " + root + ", which has " + usable,
-                        null);
+                throw Kind.DISK.because(
+                        "the restore needs " + bytes + " bytes on the disk of " + root + ", which has " + usable);
             }
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot look at the disk of " + root + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot look at the disk of " + root, e);
         }
     }
 
@@ -282,7 +269,7 @@ public final class Restore {
         try {
             return old.moveAside();
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot move aside what is in " + root + ": " + Disk.reason(e), e);
+            throw Kind.DISK.failed("cannot move aside what is in " + root, e);
         }
     }
 
@@ -315,11 +302,7 @@ public final class Restore {
             folder.update(folder.identity().with(State.NEW, origin));
             return tokens;
         } catch (IOException | UncheckedIOException | StoreException e) {
-            throw new BackupException(
-                    Kind.DISK,
-                    "the restore into " + root + " failed, and can be run again: "
-                            + (e instanceof IOException io ? Disk.reason(io) : e.getMessage()),
-                    e);
+            throw Kind.DISK.failed("the restore into " + root + " failed, and can be run again", e);
         }
     }
 }

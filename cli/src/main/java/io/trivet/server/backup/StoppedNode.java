@@ -59,7 +59,7 @@ public final class StoppedNode implements Source {
             Path checkpoint = prepare(folder);
             BackupFile.write(checkpoint, out);
         } catch (Refusal e) {
-            throw new BackupException(Kind.DATA_FOLDER, String.valueOf(e.getMessage()), e);
+            throw Kind.DATA_FOLDER.because(e);
         } catch (StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
         } finally {
@@ -108,7 +108,7 @@ public final class StoppedNode implements Source {
         try {
             copy(folder);
         } catch (IOException | UncheckedIOException e) {
-            throw new BackupException(Kind.DISK, "cannot copy " + dataDir + " to " + work + ": " + reason(e), e);
+            throw Kind.DISK.failed("cannot copy " + dataDir + " to " + work, e);
         }
         try (Store store = Store.open(DataFiles.store(work), folder.identity().clusterId(), STORE)) {
             if (salvages) {
@@ -138,11 +138,7 @@ public final class StoppedNode implements Source {
         }
     }
 
-    private static String reason(Exception e) {
-        return e instanceof IOException io ? Disk.reason(io) : String.valueOf(e.getMessage());
-    }
-
     private BackupException failed(String why, @Nullable Exception cause) {
-        return new BackupException(Kind.DATA_FOLDER, "no backup can be made from " + dataDir + ": " + why, cause);
+        return Kind.DATA_FOLDER.because("no backup can be made from " + dataDir + ": " + why, cause);
     }
 }

@@ -21,9 +21,9 @@ public final class StreamTarget {
             out.verify();
             out.flush();
         } catch (IOException e) {
-            throw new BackupException(Kind.DISK, "cannot write to standard output: " + e.getMessage(), e);
+            throw Kind.DISK.because("cannot write to standard output: " + e.getMessage(), e);
         } catch (StoreException e) {
-            throw new BackupException(source.blame(), String.valueOf(e.getMessage()), e);
+            throw source.blame().because(e);
         }
     }
 

@@ -24,7 +24,7 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
         try {
             return new TrivetBackup(path, reader.get());
         } catch (StoreException e) {
-            throw new BackupException(Kind.NOT_A_BACKUP, String.valueOf(e.getMessage()), e);
+            throw Kind.NOT_A_BACKUP.because(e);
         }
     }
 
@@ -57,7 +57,7 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
     @Override
     public void extract(Path directory, LongConsumer progress) throws BackupException {
         if (!BackupFile.extract(path, directory, progress).digest().equals(digest())) {
-            throw new BackupException(Kind.NOT_A_BACKUP, path + " was replaced while it was being restored", null);
+            throw Kind.NOT_A_BACKUP.because(path + " was replaced while it was being restored");
         }
     }
 

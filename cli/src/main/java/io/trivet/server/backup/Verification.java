@@ -50,17 +50,12 @@ public record Verification(Restorable backup, AuditReport audit, String content)
     private static AuditReport audit(Path file, ExtractedBackup backup, Progress progress) throws BackupException {
         AuditReport audit = read(file, backup, progress.begin("audited"), StoreView::audit);
         if (!backup.file().describes(audit)) {
-            throw new BackupException(
-                    Kind.NOT_A_BACKUP,
-                    "the store in " + file + " is not the one that "
-                            + (backup.file() instanceof TrivetBackup ? "its manifest" : "its history") + " describes",
-                    null);
+            throw Kind.NOT_A_BACKUP.because("the store in " + file + " is not the one that "
+                    + (backup.file() instanceof TrivetBackup ? "its manifest" : "its history") + " describes");
         }
         if (Migration.isPartial(backup.store().migration())) {
-            throw new BackupException(
-                    Kind.NOT_A_BACKUP,
-                    file + " has only a part of etcd's keys: migrate had not copied all of them",
-                    null);
+            throw Kind.NOT_A_BACKUP.because(
+                    file + " has only a part of etcd's keys: migrate had not copied all of them");
         }
         return audit;
     }

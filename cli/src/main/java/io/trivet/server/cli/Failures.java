@@ -14,28 +14,16 @@ final class Failures {
     private Failures() {}
 
     static ExitCode exitCode(Exception failure) {
-        if (failure instanceof ConfigException) {
-            return ExitCode.CONFIGURATION;
-        } else if (failure instanceof TlsException) {
+        if (failure instanceof ConfigException || failure instanceof TlsException) {
             return ExitCode.CONFIGURATION;
         } else if (failure instanceof Refusal e) {
             return e.exitCode();
         } else if (failure instanceof BackupException e) {
-            return exitCode(e.kind());
+            return e.exitCode();
         } else if (failure instanceof ClusterException || failure instanceof TrivetException) {
             return ExitCode.CLUSTER;
         }
         return ExitCode.INTERNAL;
-    }
-
-    private static ExitCode exitCode(BackupException.Kind kind) {
-        return switch (kind) {
-            case IN_THE_WAY -> ExitCode.CONFIGURATION;
-            case NOT_A_BACKUP -> ExitCode.BACKUP;
-            case DISK -> ExitCode.STORAGE;
-            case NODE -> ExitCode.CLUSTER;
-            case DATA_FOLDER -> ExitCode.DATA_FOLDER;
-        };
     }
 
     /** The message alone for an expected failure, and also the type of an unexpected one. */
