@@ -84,10 +84,8 @@ public final class CheckedMember {
             return notChecked("it has restarted or loaded a snapshot meanwhile; check again");
         } else if (check.digest().isEmpty()) {
             return notChecked("it could not read all its files; its log says why");
-        } else if (check.verdict().equals("equal")) {
-            return new Result(true, "sound" + digest(check));
         }
-        return isAlone
+        return isAlone || check.verdict().equals("equal")
                 ? new Result(true, "sound" + digest(check))
                 : notChecked("its files are sound, but no other voter has told its digest");
     }

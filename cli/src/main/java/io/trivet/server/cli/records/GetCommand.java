@@ -52,7 +52,7 @@ final class GetCommand extends RecordCommand {
             return ExitCode.NEGATIVE;
         }
         if (isJson) {
-            terminal.printJson(KeyValueJson.of(found.get(), true));
+            terminal.printJson(KeyValueJson.of(found.get()));
         } else {
             terminal.writeValue(found.get().value());
         }

@@ -13,13 +13,10 @@ import java.util.Base64;
 public final class KeyValueJson {
     private KeyValueJson() {}
 
-    /** @param withValue whether to include the value */
-    public static ObjectNode of(KeyValue record, boolean withValue) {
+    public static ObjectNode of(KeyValue record) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         RecordJson.put(json, "key", Keys.bytes(record.key()));
-        if (withValue) {
-            RecordJson.put(json, "value", record.value());
-        }
+        RecordJson.put(json, "value", record.value());
         json.put("content_type", record.contentType())
                 .put("mod_revision", record.modRevision())
                 .put("create_revision", record.createRevision())

@@ -74,7 +74,7 @@ final class ListCommand extends RecordCommand {
                 if (chosen.isKeys || chosen.isNull) {
                     write(record.key(), chosen.isNull ? '\0' : '\n');
                 } else if (chosen.isJson) {
-                    terminal.printJson(KeyValueJson.of(record, true));
+                    terminal.printJson(KeyValueJson.of(record));
                 } else if (chosen.isTree) {
                     terminal.println(
                             String.join("\n", tree.lines(record.key())) + "  " + terminal.shortLine(record.value()));

@@ -1,8 +1,6 @@
 package io.trivet.server.cli.records;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -120,14 +118,10 @@ final class Program implements AutoCloseable {
     }
 
     private static boolean isInForeground() {
-        try {
-            String all = Files.readString(Path.of("/proc/self/stat"));
-            // behind the name: state, parent, group, session, terminal, and the group in its foreground
-            String[] fields = all.substring(all.lastIndexOf(')') + 2).split(" ", -1);
-            return fields[2].equals(fields[5]);
-        } catch (IOException e) { // this is no Linux
-            return Boolean.getBoolean("trivet.terminal");
-        }
+        String group = StartedProcesses.stat("self", 2);
+        return group.isEmpty() // this is no Linux
+                ? Boolean.getBoolean("trivet.terminal")
+                : group.equals(StartedProcesses.stat("self", 5));
     }
 
     /** Waits for the program itself, and returns its exit code; 128 and the number of the signal that has ended it. */

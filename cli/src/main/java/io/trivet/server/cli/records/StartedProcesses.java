@@ -83,8 +83,11 @@ final class StartedProcesses {
         return stat(process, 3);
     }
 
-    /** A field behind the name: state, parent, group, session. Empty when there is no such process, or this is no Linux. */
-    private static String stat(String process, int field) {
+    /**
+     * A field after the name: state, parent, group, session, terminal, and the group in the terminal's foreground. Empty when there is no
+     * such process, or this is no Linux.
+     */
+    static String stat(String process, int field) {
         String all = read(process, "stat");
         return all.isEmpty() ? "" : all.substring(all.lastIndexOf(')') + 2).split(" ", -1)[field];
     }

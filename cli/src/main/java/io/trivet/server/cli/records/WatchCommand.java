@@ -184,7 +184,7 @@ final class WatchCommand extends RecordCommand {
             RecordJson.put(json, "key", Keys.bytes(change.key()));
             return json;
         }
-        return json.setAll(KeyValueJson.of(change.current(), true));
+        return json.setAll(KeyValueJson.of(change.current()));
     }
 
     private String line(Change change) {

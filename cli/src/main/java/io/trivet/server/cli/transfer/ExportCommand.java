@@ -93,7 +93,7 @@ public final class ExportCommand extends RecordCommand {
             while (true) {
                 for (KeyValue record : page.items()) {
                     if (record.modRevision() > changedAfter) {
-                        terminal.printJson(KeyValueJson.of(record, true));
+                        terminal.printJson(KeyValueJson.of(record));
                         count++;
                     }
                 }
