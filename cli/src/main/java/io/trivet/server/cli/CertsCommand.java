@@ -1,11 +1,10 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.NodeUser;
-import io.trivet.server.cli.options.BaseCommand;
+import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Member;
-import io.trivet.server.failure.ExitCode;
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.CertificateAuthority.Credential;
 import io.trivet.server.tls.TlsException;
@@ -17,11 +16,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "Creates a CA and a certificate for each member of a cluster, if you have no CA of your own.",
             "An existing CA in DIR is reused, so this also renews certificates. Nodes reload the files automatically."
         })
-final class CertsCommand extends BaseCommand implements Callable<Integer> {
+final class CertsCommand extends ToolCommand {
     private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
     private static final String AUTHORITY = "ca";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
@@ -67,7 +64,7 @@ final class CertsCommand extends BaseCommand implements Callable<Integer> {
     private int days;
 
     @Override
-    public Integer call() throws ConfigException, TlsException {
+    protected void run() throws ConfigException, TlsException {
         if (config == null && clients.isEmpty()) {
             throw misuse("say for whom: --config or --client");
         } else if (days < 1 || days > AUTHORITY_VALID.toDays()) {
@@ -86,7 +83,6 @@ final class CertsCommand extends BaseCommand implements Callable<Integer> {
         for (String client : clients) {
             write(client, authority.issueForClient(client, Duration.ofDays(days)), Optional.empty());
         }
-        return ExitCode.OK.code();
     }
 
     /** They become names of files, beside those of the CA. */
@@ -108,7 +104,7 @@ final class CertsCommand extends BaseCommand implements Callable<Integer> {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "cannot create the directory " + folder, e);
+            throw misuse("cannot create the directory " + folder);
         }
         CertificateAuthority created = CertificateAuthority.create("Trivet CA", AUTHORITY_VALID);
         created.own().write(certificate, key);
@@ -134,10 +130,7 @@ final class CertsCommand extends BaseCommand implements Callable<Integer> {
             try {
                 owner.get().own(key);
             } catch (IOException e) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(),
-                        key + " cannot belong to " + owner.get().name(),
-                        e);
+                throw misuse(key + " cannot belong to " + owner.get().name());
             }
         }
         print("made " + certificate + " and " + key

@@ -3,22 +3,16 @@ package io.trivet.server.cli;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.client.CheckedMember;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.failure.ExitCode;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code trivet check}: has all members read their files and compare their replicas, and says whether each is sound. */
 @Command(
@@ -27,15 +21,12 @@ import picocli.CommandLine.Mixin;
             "Makes all members scrub their files and compare their replicas now.",
             "Prints one line per member. Exits with 9 unless all are healthy. A corrupt member repairs itself."
         })
-final class CheckCommand extends BaseCommand implements Callable<Integer> {
+final class CheckCommand extends ClusterCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
-
     @Override
-    public Integer call() throws ClusterException, ConfigException, InterruptedException {
+    protected void run() throws ClusterException, ConfigException, InterruptedException {
         ClusterStatus before;
         long index;
         try (TrivetClient client = endpoints.connect()) {
@@ -50,7 +41,7 @@ final class CheckCommand extends BaseCommand implements Callable<Integer> {
         try (TrivetClient client = endpoints.connectToMembers(before)) { // the node that was asked may exit
             follow(client, members);
         }
-        return report(members);
+        report(members);
     }
 
     private void follow(TrivetClient client, Map<String, CheckedMember> members) throws InterruptedException {
@@ -71,19 +62,16 @@ final class CheckCommand extends BaseCommand implements Callable<Integer> {
         }
     }
 
-    private int report(Map<String, CheckedMember> members) throws ClusterException {
-        PrintWriter out = out();
+    private void report(Map<String, CheckedMember> members) throws ClusterException {
         boolean areSound = true;
         for (Map.Entry<String, CheckedMember> member : members.entrySet()) {
             CheckedMember.Result result =
                     Objects.requireNonNull(member.getValue().result());
-            out.printf(Locale.ROOT, "%-12s %s%n", member.getKey(), result.text());
+            printf("%-12s %s%n", member.getKey(), result.text());
             areSound &= result.isSound();
         }
-        out.flush();
         if (!areSound) {
             throw new ClusterException("not all members have passed the check; see docs/repair.md");
         }
-        return ExitCode.OK.code();
     }
 }

@@ -1,9 +1,6 @@
 package io.trivet.server.cli;
 
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.failure.ExitCode;
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
+import io.trivet.server.cli.options.ToolCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 
@@ -14,14 +11,11 @@ import picocli.CommandLine.Command;
             "Prints the completion script for bash and zsh.",
             "For this shell: source <(bin/trivet completion)"
         })
-final class CompletionCommand extends BaseCommand implements Callable<Integer> {
+final class CompletionCommand extends ToolCommand {
     @Override
-    public Integer call() {
-        PrintWriter out = out();
+    protected void run() {
         String script = AutoComplete.bash("trivet", spec.root().commandLine());
         // picocli turns off the shell's own completion, of files, for arguments that may be more than a file's name
-        out.println(script.replace("compopt +o default", "compopt -o default"));
-        out.flush();
-        return ExitCode.OK.code();
+        print(script.replace("compopt +o default", "compopt -o default"));
     }
 }

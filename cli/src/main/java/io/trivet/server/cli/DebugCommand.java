@@ -2,12 +2,10 @@ package io.trivet.server.cli;
 
 import io.trivet.client.http.Answer;
 import io.trivet.server.Version;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.failure.ExitCode;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -22,14 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,7 +37,7 @@ import picocli.CommandLine.Parameters;
                     + "sizes.",
             "It contains no records. Review the log before you send it."
         })
-final class DebugCommand extends BaseCommand implements Callable<Integer> {
+final class DebugCommand extends ClusterCommand {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final long TOOL_SECONDS = 30;
     private static final int LOG_BYTES = 20 << 20;
@@ -56,9 +51,6 @@ final class DebugCommand extends BaseCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
-
     @Option(
             names = "--log",
             paramLabel = "FILE",
@@ -66,7 +58,7 @@ final class DebugCommand extends BaseCommand implements Callable<Integer> {
     private @Nullable Path log;
 
     @Override
-    public Integer call() throws ConfigException {
+    protected void run() throws ConfigException {
         List<URI> nodes = endpoints.all();
         try (DebugArchive archive = new DebugArchive(file)) {
             archive.add("about.txt", DebugCommand::about);
@@ -83,11 +75,9 @@ final class DebugCommand extends BaseCommand implements Callable<Integer> {
             }
             archive.add("log.txt", this::log);
         } catch (IOException e) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "cannot write " + file + ": " + Disk.reason(e), e);
+            throw misuse("cannot write " + file + ": " + Disk.reason(e));
         }
-        out().println("wrote " + file);
-        return ExitCode.OK.code();
+        print("wrote " + file);
     }
 
     private static byte[] about() {

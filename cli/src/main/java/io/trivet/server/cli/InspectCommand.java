@@ -3,7 +3,6 @@ package io.trivet.server.cli;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.Restorable;
-import io.trivet.server.failure.ExitCode;
 import picocli.CommandLine.Command;
 
 /** {@code trivet snapshot inspect}: describes a backup by its head. */
@@ -13,11 +12,10 @@ import picocli.CommandLine.Command;
                 "Shows a backup's metadata: cluster, time, revision, keys and sizes. It reads the data only for an etcd file.")
 final class InspectCommand extends ReportCommand {
     @Override
-    public Integer call() throws BackupException {
+    protected void run() throws BackupException {
         Main.logOnlyWarnings();
         try (BackupInput input = BackupInput.open(file(), null, System.in)) {
             report(Restorable.inspect(input.file()), null);
         }
-        return ExitCode.OK.code();
     }
 }

@@ -3,18 +3,12 @@ package io.trivet.server.cli;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.LogLevels.Logger;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.failure.ExitCode;
-import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "Shows the log levels of a running node, or changes one temporarily.",
             "It uses the first node that responds, and prints its name. Choose a node with --endpoint."
         })
-final class LogLevelCommand extends BaseCommand implements Callable<Integer> {
+final class LogLevelCommand extends ClusterCommand {
     private static final String CONFIGURED = "configured";
     private static final String TRIVET = "io.trivet";
     private static final Duration HOUR = Duration.ofHours(1);
@@ -50,18 +44,14 @@ final class LogLevelCommand extends BaseCommand implements Callable<Integer> {
             description = "how long the change lasts; by default 1h. A restart also resets it")
     private @Nullable Duration time;
 
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
-
     @Override
-    public Integer call() throws ConfigException {
+    protected void run() throws ConfigException {
         if (level == null && (logger != null || time != null)) {
             throw misuse("--logger and --for need a level, such as DEBUG");
         }
         try (TrivetClient client = endpoints.connect()) {
-            print(out(), levels(client));
+            print(levels(client));
         }
-        return ExitCode.OK.code();
     }
 
     private LogLevels levels(TrivetClient client) {
@@ -73,17 +63,15 @@ final class LogLevelCommand extends BaseCommand implements Callable<Integer> {
                 : client.changeLogLevel(logger == null ? TRIVET : logger, level, time == null ? HOUR : time);
     }
 
-    private static void print(PrintWriter out, LogLevels levels) {
-        out.println(levels.node());
+    private void print(LogLevels levels) {
+        print(levels.node());
         for (Logger each : levels.loggers()) {
             Duration remaining = each.remaining();
-            out.printf(
-                    Locale.ROOT,
+            printf(
                     "  %-5s %s%s%n",
                     each.level(),
                     each.name(),
                     remaining == null ? "" : ", " + each.configured() + " again in " + remaining.toSeconds() + " s");
         }
-        out.flush();
     }
 }

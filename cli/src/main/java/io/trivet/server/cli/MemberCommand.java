@@ -12,12 +12,10 @@ import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,15 +41,13 @@ final class MemberCommand extends CommandGroup {
 
     @Command(name = "list", description = "Lists the members.", mixinStandardHelpOptions = true)
     void list(@Mixin Endpoints endpoints) throws ConfigException {
-        PrintWriter out = out();
         List<Member> members;
         try (TrivetClient client = endpoints.connect()) {
             members = client.status().members();
         }
-        out.printf(Locale.ROOT, ROW, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
+        printf(ROW, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
         for (Member member : members) {
-            out.printf(
-                    Locale.ROOT,
+            printf(
                     ROW,
                     member.id(),
                     member.role(),
@@ -61,7 +57,6 @@ final class MemberCommand extends CommandGroup {
                     StatusCommand.behind(member),
                     member.totalBytes() > 0 ? "  loading, " + loaded(member) : "");
         }
-        out.flush();
     }
 
     @Command(
@@ -95,7 +90,7 @@ final class MemberCommand extends CommandGroup {
             @Parameters(paramLabel = "ID", description = "the name of the node") String id)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
-            changed(client::promoteMember, id, "promoted");
+            change(id, "promoted", () -> client.promoteMember(id), MemberCommand::isSeenLater);
             caughtUp(client, waiting, id, false);
         }
     }
@@ -110,19 +105,8 @@ final class MemberCommand extends CommandGroup {
             @Parameters(paramLabel = "ID", description = "the name of the node") String id)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
-            changed(client::demoteMember, id, "demoted");
+            change(id, "demoted", () -> client.demoteMember(id), MemberCommand::isSeenLater);
             caughtUp(client, waiting, id, true);
-        }
-    }
-
-    /** Whether it has happened is seen afterwards, also where the answer does not say it. */
-    private static void changed(Consumer<String> change, String id, String what) throws ClusterException {
-        try {
-            change.accept(id);
-        } catch (OutcomeUnknownException e) {
-            return;
-        } catch (TrivetException e) {
-            throw new ClusterException(id + " is not " + what + ": " + ClientFailure.detail(e));
         }
     }
 
@@ -177,38 +161,37 @@ final class MemberCommand extends CommandGroup {
     }
 
     private void removed(TrivetClient client, String id) throws ClusterException {
-        try {
-            client.removeMember(id);
-        } catch (OutcomeUnknownException e) {
-            requireKnown(e, member(client, id).isEmpty(), id + " is removed");
-        } catch (TrivetException e) {
-            throw new ClusterException(id + " is not removed: " + ClientFailure.detail(e));
-        }
+        change(
+                id,
+                "removed",
+                () -> client.removeMember(id),
+                () -> member(client, id).isEmpty());
         print("removed " + id);
     }
 
     private void added(TrivetClient client, String id, String raft, String http, boolean observer)
             throws ClusterException {
-        try {
-            if (observer) {
-                client.addObserver(id, raft, http);
-            } else {
-                client.addMember(id, raft, http);
-            }
-        } catch (OutcomeUnknownException e) {
-            requireKnown(e, member(client, id).isPresent(), id + " is added");
-        } catch (TrivetException e) {
-            throw new ClusterException(id + " is not added: " + ClientFailure.detail(e));
-        }
+        Runnable add = observer ? () -> client.addObserver(id, raft, http) : () -> client.addMember(id, raft, http);
+        change(id, "added", add, () -> member(client, id).isPresent());
         print("added " + id + "; start its node with an empty data folder, if it does not run yet");
     }
 
-    /** Fails unless a node shows that a change has happened. If no node shows it, it may still have happened. */
-    private static void requireKnown(OutcomeUnknownException unknown, boolean shows, String what)
-            throws ClusterException {
-        if (!shows) {
-            throw new ClusterException("it is not known whether " + what + ": " + ClientFailure.detail(unknown)
-                    + "; look with bin/trivet member list");
+    /** For a change of role, which {@link #caughtUp} waits to see. */
+    private static boolean isSeenLater() {
+        return true;
+    }
+
+    /** @param isShown asked if the outcome is unknown. If no node shows the change, it may still have happened */
+    private static void change(String id, String what, Runnable call, BooleanSupplier isShown) throws ClusterException {
+        try {
+            call.run();
+        } catch (OutcomeUnknownException e) {
+            if (!isShown.getAsBoolean()) {
+                throw new ClusterException("it is not known whether " + id + " is " + what + ": "
+                        + ClientFailure.detail(e) + "; look with bin/trivet member list");
+            }
+        } catch (TrivetException e) {
+            throw new ClusterException(id + " is not " + what + ": " + ClientFailure.detail(e));
         }
     }
 

@@ -2,15 +2,14 @@ package io.trivet.server.cli;
 
 import io.trivet.server.backup.Restorable;
 import io.trivet.server.backup.Verification;
-import io.trivet.server.cli.options.BaseCommand;
+import io.trivet.server.cli.options.ToolCommand;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that reports on a backup. */
-abstract class ReportCommand extends BaseCommand implements Callable<Integer> {
+abstract class ReportCommand extends ToolCommand {
     @Parameters(paramLabel = "FILE", description = "a backup or an etcd file; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;

@@ -5,17 +5,14 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restore;
-import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.failure.ExitCode;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +26,7 @@ import picocli.CommandLine.Parameters;
                     + "before any of them starts. Together they form a new cluster.",
             "Nothing is changed until the whole file is verified. If it is interrupted, run it again."
         })
-final class RestoreCommand extends BaseCommand implements Callable<Integer> {
+final class RestoreCommand extends ToolCommand {
     @Parameters(
             paramLabel = "FILE",
             description =
@@ -66,7 +63,7 @@ final class RestoreCommand extends BaseCommand implements Callable<Integer> {
     private boolean dropTokens;
 
     @Override
-    public Integer call() throws ConfigException, BackupException {
+    protected void run() throws ConfigException, BackupException {
         Main.logOnlyWarnings();
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
         Restore.Result result;
@@ -82,16 +79,14 @@ final class RestoreCommand extends BaseCommand implements Callable<Integer> {
                                     + " they know: restore all members again with a larger --bump-revision%n",
                             result.used());
         }
-        print(out(), nodeConfig, result);
-        return ExitCode.OK.code();
+        print(nodeConfig, result);
     }
 
-    private void print(PrintWriter out, NodeConfig nodeConfig, Restore.Result result) {
+    private void print(NodeConfig nodeConfig, Restore.Result result) {
         if (result.movedAside() != null) {
-            out.printf(Locale.ROOT, "the data folder that was there is now %s%n", result.movedAside());
+            printf("the data folder that was there is now %s%n", result.movedAside());
         }
-        out.printf(
-                Locale.ROOT,
+        printf(
                 "%s %s in %s: %s; revisions go on above %d%n",
                 result.again() ? "nothing to do, this was restored already:" : "restored",
                 nodeConfig.nodeId(),
@@ -100,25 +95,21 @@ final class RestoreCommand extends BaseCommand implements Callable<Integer> {
                 result.revision());
         if (result.backup() instanceof EtcdBackup etcd) {
             if (result.tokens() > 0) {
-                out.printf(
-                        Locale.ROOT,
+                printf(
                         "users: %d, roles: %d, as they were then; --drop-tokens leaves the users out%n",
-                        result.tokens(),
-                        etcd.summary().roles());
+                        result.tokens(), etcd.summary().roles());
                 if (!etcd.summary().authEnabled()) {
-                    out.println("authentication is off in this file; etcdctl auth enable turns it on");
+                    print("authentication is off in this file; etcdctl auth enable turns it on");
                 }
             }
             if (!etcd.hasDigest()) {
-                out.println("the file has no digest, so damage may go unnoticed; it may lack etcd's last writes");
+                print("the file has no digest, so damage may go unnoticed; it may lack etcd's last writes");
             }
         } else if (result.tokens() > 0) {
-            out.printf(
-                    Locale.ROOT,
+            printf(
                     "its tokens work again, %d of them, also those that were revoked or changed since; --drop-tokens leaves"
                             + " them out%n",
                     result.tokens());
         }
-        out.flush();
     }
 }

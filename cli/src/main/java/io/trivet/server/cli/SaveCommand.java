@@ -13,12 +13,10 @@ import io.trivet.server.backup.StoppedNode;
 import io.trivet.server.backup.StreamTarget;
 import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -32,11 +30,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -53,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "With --data-dir, it is built from the store and the whole log of a stopped node, which are not "
                     + "modified. Use this for disaster recovery after a permanent loss of quorum."
         })
-final class SaveCommand extends BaseCommand implements Callable<Integer> {
+final class SaveCommand extends ClusterCommand {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String STANDARD_OUTPUT = "-";
 
@@ -64,9 +60,6 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
                             + "verified; - for standard output")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
-
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "the data directory of a stopped node")
     private @Nullable Path dataDir;
@@ -105,22 +98,21 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
     private Duration patience;
 
     @Override
-    public Integer call() throws BackupException, ConfigException {
+    protected void run() throws BackupException, ConfigException, InterruptedException {
         Main.logOnlyWarnings();
         checkOptions();
         if (file.toString().equals(STANDARD_OUTPUT)) {
             StreamTarget pipe = new StreamTarget(new FileOutputStream(FileDescriptor.out));
-            return fromFirstNode(
-                            node -> {
-                                pipe.save(node);
-                                return ExitCode.OK;
-                            },
-                            pipe::hasBegun)
-                    .code();
+            fromFirstNode(
+                    node -> {
+                        pipe.save(node);
+                        return pipe;
+                    },
+                    pipe::hasBegun);
+            return;
         }
         if (keep != null && Files.notExists(file)) {
-            err().println("trivet: there is no folder " + file
-                    + " yet, and it is made; is the disk for backups mounted?");
+            warn("there is no folder " + file + " yet, and it is made; is the disk for backups mounted?");
         }
         Target target = keep == null ? new FileTarget(file, force) : new FolderTarget(file, Clock.systemUTC());
         Saved saved =
@@ -129,47 +121,46 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
         if (keep != null) {
             OldBackups.delete(saved, keep, new Rotation());
         }
-        return ExitCode.OK.code();
     }
 
     private final class Rotation implements OldBackups.Report {
         @Override
         public void deleted(Path old) {
-            out().println("deleted " + old);
+            print("deleted " + old);
         }
 
         /** To standard error, which cron sends to the operator. */
         @Override
         public void kept(Path old, String reason) {
-            err().println("trivet: kept " + old + ": " + reason + "; move or delete it once you no longer need it");
+            warn("kept " + old + ": " + reason + "; move or delete it once you no longer need it");
         }
     }
 
     private void print(Saved saved) {
         CheckpointManifest manifest = saved.backup().manifest();
-        out().printf(
-                        Locale.ROOT,
-                        "saved %s: cluster %s, revision %d, %d keys, %s, SHA-256 %s%n",
-                        saved.file(),
-                        manifest.clusterId(),
-                        manifest.revision(),
-                        manifest.keys(),
-                        Sizes.format(saved.backup().bytes()),
-                        saved.backup().digest());
+        printf(
+                "saved %s: cluster %s, revision %d, %d keys, %s, SHA-256 %s%n",
+                saved.file(),
+                manifest.clusterId(),
+                manifest.revision(),
+                manifest.keys(),
+                Sizes.format(saved.backup().bytes()),
+                saved.backup().digest());
     }
 
     /** To standard error, as the backup itself may go to standard output. */
     private void printAge(URI node, Optional<Duration> age) {
-        err().println(
-                        "trivet: "
-                                + age.map(time -> String.format(
-                                                Locale.ROOT,
-                                                "the backup of %s may lack the writes of the last %.1f s",
-                                                node,
-                                                time.toMillis() / 1000.0))
-                                        .orElse(
-                                                node
-                                                        + " has had no leader since its start, so its backup may lack any number of writes; compare its revision with that of the others"));
+        if (age.isPresent()) {
+            double seconds = age.get().toMillis() / 1000.0;
+            warn(String.format(Locale.ROOT, "the backup of %s may lack the writes of the last %.1f s", node, seconds));
+        } else {
+            warn(node + " has had no leader since its start, so its backup may lack any number of writes;"
+                    + " compare its revision with that of the others");
+        }
+    }
+
+    private void warn(String message) {
+        err().println("trivet: " + message);
     }
 
     private void checkOptions() {
@@ -192,7 +183,8 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
     }
 
     /** @param isFinal whether no other node may be asked after a failure */
-    private <T> T fromFirstNode(Attempt<T> attempt, BooleanSupplier isFinal) throws BackupException, ConfigException {
+    private <T> T fromFirstNode(Attempt<T> attempt, BooleanSupplier isFinal)
+            throws BackupException, ConfigException, InterruptedException {
         List<URI> asked = endpoints.all();
         long begun = System.nanoTime();
         while (true) {
@@ -200,7 +192,7 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
             BackupException last = null;
             for (URI node : asked) {
                 if (last != null && !isBusy(last)) {
-                    err().println("trivet: " + last.getMessage() + "; asking the next node");
+                    warn(last.getMessage() + "; asking the next node");
                 }
                 try (TrivetClient client = endpoints.connectTo(node)) {
                     return attempt.from(
@@ -214,9 +206,10 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
                     last = e;
                 }
             }
-            if (busy.isEmpty() || System.nanoTime() - begun > patience.toNanos() || !pause()) {
+            if (busy.isEmpty() || System.nanoTime() - begun > patience.toNanos()) {
                 throw Objects.requireNonNull(last);
             }
+            Thread.sleep(PAUSE.toMillis());
             asked = busy;
         }
     }
@@ -225,17 +218,6 @@ final class SaveCommand extends BaseCommand implements Callable<Integer> {
     private static boolean isBusy(BackupException failure) {
         return failure.getCause() instanceof TrivetException refusal
                 && refusal.code().equals("backup_running");
-    }
-
-    /** Returns false if this thread was interrupted. */
-    private static boolean pause() {
-        try {
-            Thread.sleep(PAUSE.toMillis());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     private Saved fromFolder(Target target, Path folder) throws BackupException {

@@ -8,56 +8,46 @@ import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.records.Text;
 import io.trivet.server.cli.takeover.TakeoverText;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.client.RepairText;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.command.Level;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
 @Command(name = "status", description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.")
-final class StatusCommand extends BaseCommand implements Callable<Integer> {
+final class StatusCommand extends ClusterCommand {
     private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %-18s %9s%n";
 
     private static final int SHOWN = 5;
 
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
-
     @Override
-    public Integer call() throws ClusterException, ConfigException {
+    protected void run() throws ClusterException, ConfigException {
         ClusterStatus status;
         try (TrivetClient client = endpoints.connect()) {
             status = client.status();
         }
-        print(out(), status);
+        print(status);
         if (status.leader() == null) { // without one, the node could not tell in time whether the token allows more
             throw new ClusterException(
                     "the cluster has no leader; it needs a majority of its members, or bin/trivet takeover if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
-            print(out(), client.load());
+            print(client.load());
         } catch (TrivetException e) {
             // the token does not allow it, or the node is older
         }
-        return ExitCode.OK.code();
     }
 
-    private static void print(PrintWriter out, ClusterStatus status) {
-        out.printf(
-                Locale.ROOT,
+    private void print(ClusterStatus status) {
+        printf(
                 "cluster %s   leader %s   term %s   revision %s   level %s   (from %s)%n%n",
                 status.clusterId(),
                 status.leader() == null ? "none" : status.leader(),
@@ -65,22 +55,9 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
                 status.revision(),
                 level(status.level(), true),
                 status.node());
-        out.printf(
-                Locale.ROOT,
-                ROW,
-                "NODE",
-                "ROLE",
-                "HTTP",
-                "RAFT",
-                "APPLIED",
-                "COMMITTED",
-                "LAG",
-                "LEVEL",
-                "VERSION",
-                "BEHIND");
+        printf(ROW, "NODE", "ROLE", "HTTP", "RAFT", "APPLIED", "COMMITTED", "LAG", "LEVEL", "VERSION", "BEHIND");
         for (Member member : status.members()) {
-            out.printf(
-                    Locale.ROOT,
+            printf(
                     ROW,
                     member.id(),
                     member.role(),
@@ -95,64 +72,54 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
         }
         for (Member member : status.members()) {
             if (member.totalBytes() > 0) {
-                out.printf(Locale.ROOT, "%s is loading its data, %s%n", member.id(), MemberProgress.loaded(member));
+                printf("%s is loading its data, %s%n", member.id(), MemberProgress.loaded(member));
             }
             if (!member.fault().isEmpty()) {
-                out.printf(Locale.ROOT, "%s: %s%n", member.id(), member.fault());
+                printf("%s: %s%n", member.id(), member.fault());
             }
             Integrity.Repair repair = member.integrity().repair();
             if (repair != null) {
-                out.printf(Locale.ROOT, "%s %s%n", member.id(), RepairText.of(repair));
+                printf("%s %s%n", member.id(), RepairText.of(repair));
             }
             if (!member.shortage().isEmpty()) {
-                out.printf(Locale.ROOT, "%s has no space for more data: %s%n", member.id(), member.shortage());
+                printf("%s has no space for more data: %s%n", member.id(), member.shortage());
             }
         }
         Takeover takeover = status.takeover();
         if (takeover != null) {
-            out.println(TakeoverText.origin(takeover));
+            print(TakeoverText.origin(takeover));
         }
-        print(out, status.alerts().stream().filter(Alert::firing).toList());
-        out.flush();
+        print(status.alerts().stream().filter(Alert::firing).toList());
     }
 
-    private static void print(PrintWriter out, List<Alert> alerts) {
+    private void print(List<Alert> alerts) {
         if (!alerts.isEmpty()) {
-            out.printf(Locale.ROOT, "%nalerts:%n");
+            printf("%nalerts:%n");
         }
         for (Alert alert : alerts) {
-            out.printf(
-                    Locale.ROOT,
+            printf(
                     "  %-8s  %s: %s (docs/troubleshooting.md#%s)%n",
-                    alert.severity(),
-                    alert.name(),
-                    alert.summary(),
-                    alert.section());
+                    alert.severity(), alert.name(), alert.summary(), alert.section());
         }
     }
 
-    private static void print(PrintWriter out, NodeLoad load) {
+    private void print(NodeLoad load) {
         if (!load.clients().isEmpty()) {
-            out.printf(
-                    Locale.ROOT,
-                    "%nrequests a second at %s in the last minute, by client and by prefix:%n",
-                    load.node());
+            printf("%nrequests a second at %s in the last minute, by client and by prefix:%n", load.node());
         }
         load.clients().stream()
                 .limit(SHOWN)
-                .forEach(client -> print(
-                        out, client.requestsPerSecond(), client.address() + "  " + Text.line(client.tokenName())));
+                .forEach(client ->
+                        print(client.requestsPerSecond(), client.address() + "  " + Text.line(client.tokenName())));
         load.prefixes().stream()
                 .limit(SHOWN)
                 .forEach(prefix -> print(
-                        out,
                         prefix.requestsPerSecond(),
                         prefix.prefix().isEmpty() ? "(all keys)" : Text.line(prefix.prefix())));
-        out.flush();
     }
 
-    private static void print(PrintWriter out, double perSecond, String what) {
-        out.printf(Locale.ROOT, "%10.1f  %s%n", perSecond, what.stripTrailing());
+    private void print(double perSecond, String what) {
+        printf("%10.1f  %s%n", perSecond, what.stripTrailing());
     }
 
     static String behind(Member member) {

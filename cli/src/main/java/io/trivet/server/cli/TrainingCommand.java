@@ -4,6 +4,7 @@ import io.trivet.client.http.Call;
 import io.trivet.client.http.Transport;
 import io.trivet.server.FatalExit;
 import io.trivet.server.Node;
+import io.trivet.server.cli.options.Patience;
 import io.trivet.server.cli.training.Load;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
@@ -44,7 +45,6 @@ import picocli.CommandLine.Option;
 final class TrainingCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
     @Option(names = "--seconds", description = "how long the nodes are under load")
     private int seconds;
@@ -68,7 +68,7 @@ final class TrainingCommand implements Callable<Integer> {
                     .map(config -> URI.create("http://" + config.http().listen()))
                     .toList();
             for (URI address : addresses) {
-                awaitReady(address);
+                use("GET", address, "/readyz", "");
             }
             new Load(addresses).run(Duration.ofSeconds(seconds));
             useClient(addresses.get(0));
@@ -143,22 +143,10 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    private static void awaitReady(URI node) throws Exception {
-        try (Transport transport = transport(node)) {
-            use("GET", transport, "/readyz", "");
-        }
-    }
-
-    private static Transport transport(URI node) {
-        return new Transport(List.of(node), null, PATIENCE, () -> "", true, false);
-    }
-
     /** Loads the classes of the client, which the tools use, and those for a backup. */
     private static void useClient(URI node) throws Exception {
-        try (Transport transport = transport(node)) {
-            use("PUT", transport, "/v1/kv/training", "some text");
-            use("GET", transport, "/v1/snapshot", "");
-        }
+        use("PUT", node, "/v1/kv/training", "some text");
+        use("GET", node, "/v1/snapshot", "");
     }
 
     /** Commands for keys have an archive of their own, which {@code bin/trivet} makes of one. */
@@ -175,20 +163,18 @@ final class TrainingCommand implements Callable<Integer> {
     }
 
     /** Repeats a request until it is served: on a slow machine there may be an election at any moment. */
-    private static void use(String method, Transport node, String path, String body) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (node.send(call(method, path, body)).get().status() / 100 != 2) {
-            if (System.nanoTime() > end) {
-                throw new ClusterException(
-                        method + " " + path + " is not served within " + PATIENCE.toSeconds() + " s");
-            }
-            Thread.sleep(RETRY_INTERVAL.toMillis());
-        }
-    }
-
-    private static Call call(String method, String path, String body) {
-        return new Call(Call.Kind.REPEATABLE_WRITE, method, path, PATIENCE)
+    private static void use(String method, URI node, String path, String body) throws Exception {
+        Call call = new Call(Call.Kind.REPEATABLE_WRITE, method, path, PATIENCE)
                 .withoutTimeoutParameter()
                 .body(body.getBytes(StandardCharsets.UTF_8));
+        Patience patience = new Patience(PATIENCE);
+        try (Transport transport = new Transport(List.of(node), null, PATIENCE, () -> "", true, false)) {
+            while (transport.send(call).get().status() / 100 != 2) {
+                if (!patience.pause()) {
+                    throw new ClusterException(
+                            method + " " + path + " is not served within " + PATIENCE.toSeconds() + " s");
+                }
+            }
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.trivet.server.cli;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.Verification;
-import io.trivet.server.failure.ExitCode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,7 +22,7 @@ final class VerifyCommand extends ReportCommand {
     private @Nullable Path temporary;
 
     @Override
-    public Integer call() throws BackupException {
+    protected void run() throws BackupException {
         Main.logOnlyWarnings();
         Verification result;
         try (BackupInput input = BackupInput.open(file(), temporary, System.in);
@@ -31,6 +30,5 @@ final class VerifyCommand extends ReportCommand {
             result = Verification.run(input.file(), input.temporary(), progress);
         }
         report(result.backup(), result);
-        return ExitCode.OK.code();
     }
 }

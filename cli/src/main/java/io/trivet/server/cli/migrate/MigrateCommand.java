@@ -5,17 +5,14 @@ import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.server.cli.migrate.Mirror.EndedException;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.storage.Migration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine.Command;
@@ -31,15 +28,12 @@ import picocli.CommandLine.Option;
             "Then stop the programs that write to etcd, run it with --finish, and start them with the cluster's addresses.",
             "It never writes to etcd. After an interruption, run it again."
         })
-public final class MigrateCommand extends BaseCommand implements Callable<Integer> {
+public final class MigrateCommand extends ClusterCommand {
     /** Held, as they would lose their level otherwise. gRPC and Netty log stack traces for what the command says in a sentence. */
     private static final List<Logger> LIBRARIES = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
 
     @Mixin
     private final SourceOptions source = new SourceOptions();
-
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
 
     @Option(
             names = "--finish",
@@ -70,7 +64,7 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
     private boolean aborts;
 
     @Override
-    public Integer call() throws ClusterException, ConfigException, InterruptedException {
+    protected void run() throws ClusterException, ConfigException, InterruptedException {
         if (finishes && aborts) {
             throw misuse("--finish does not go with --abort");
         }
@@ -87,7 +81,6 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
         } catch (CallException e) {
             throw new ClusterException(String.valueOf(e.getMessage()));
         }
-        return ExitCode.OK.code();
     }
 
     private static void abort(Target target, Screen screen) throws CallException, InterruptedException {

@@ -1,6 +1,8 @@
 package io.trivet.server.cli.options;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.io.PrintWriter;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -27,6 +29,12 @@ public abstract class BaseCommand {
     protected final void print(String line) {
         out().println(line);
         out().flush();
+    }
+
+    /** Writes to standard output at once, the same in every locale. */
+    @FormatMethod
+    protected final void printf(String format, Object... values) {
+        out().printf(Locale.ROOT, format, values).flush();
     }
 
     /** To throw when the command line asks for something that cannot be. */

@@ -6,6 +6,7 @@ import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.Patience;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;

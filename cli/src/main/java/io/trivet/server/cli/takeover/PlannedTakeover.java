@@ -3,6 +3,7 @@ package io.trivet.server.cli.takeover;
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.server.cli.options.Patience;
 import io.trivet.server.cli.takeover.VoteMove.Step;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;

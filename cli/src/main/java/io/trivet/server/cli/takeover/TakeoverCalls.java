@@ -5,6 +5,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.Takeover;
+import io.trivet.server.cli.options.Patience;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;

@@ -2,22 +2,18 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.cli.options.BaseCommand;
-import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Settings;
-import io.trivet.server.failure.ExitCode;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -29,7 +25,7 @@ import picocli.CommandLine.ParameterException;
             "It shows its plan and asks for confirmation. Writes that only the lost members have will be missing.",
             "With --planned, it switches a running cluster over to other voters, without data loss."
         })
-public final class TakeoverCommand extends BaseCommand implements Callable<Integer> {
+public final class TakeoverCommand extends ClusterCommand {
     private final Terminal terminal;
 
     @Option(
@@ -50,15 +46,12 @@ public final class TakeoverCommand extends BaseCommand implements Callable<Integ
             description = "the new voters, such as node4,node5,node6; all other members become observers")
     private List<String> voters = List.of();
 
-    @Mixin
-    private final Endpoints endpoints = new Endpoints();
-
     public TakeoverCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
-    public Integer call() throws ClusterException, ConfigException, InterruptedException {
+    protected void run() throws ClusterException, ConfigException, InterruptedException {
         if (planned && !lost.isEmpty()) {
             throw misuse("--planned loses no member, so it takes no --lost");
         } else if (planned == voters.isEmpty()) {
@@ -70,7 +63,6 @@ public final class TakeoverCommand extends BaseCommand implements Callable<Integ
         } else {
             takeOver(lost.isEmpty() ? null : names("--lost", lost));
         }
-        return ExitCode.OK.code();
     }
 
     private void moveVotes(List<String> wanted) throws ClusterException, ConfigException, InterruptedException {

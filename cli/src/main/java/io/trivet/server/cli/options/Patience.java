@@ -1,19 +1,19 @@
-package io.trivet.server.cli.takeover;
+package io.trivet.server.cli.options;
 
 import java.time.Duration;
 
 /** How long a command goes on asking. */
-final class Patience {
+public final class Patience {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final long end;
 
-    Patience(Duration time) {
+    public Patience(Duration time) {
         end = System.nanoTime() + time.toNanos();
     }
 
     /** Pauses before the next question; returns false, at once, when the time is over. */
-    boolean pause() throws InterruptedException {
+    public boolean pause() throws InterruptedException {
         if (System.nanoTime() - end >= 0) {
             return false;
         }

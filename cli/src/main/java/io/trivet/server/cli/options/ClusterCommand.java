@@ -1,0 +1,9 @@
+package io.trivet.server.cli.options;
+
+import picocli.CommandLine.Mixin;
+
+/** A tool that asks the nodes of a cluster. */
+public abstract class ClusterCommand extends ToolCommand {
+    @Mixin
+    protected final Endpoints endpoints = new Endpoints();
+}

@@ -1,0 +1,16 @@
+package io.trivet.server.cli.options;
+
+import io.trivet.server.failure.ExitCode;
+import java.util.concurrent.Callable;
+
+/** A command that has succeeded unless it throws. The failure decides the exit code. */
+public abstract class ToolCommand extends BaseCommand implements Callable<Integer> {
+    /** Does the work. */
+    protected abstract void run() throws Exception;
+
+    @Override
+    public final Integer call() throws Exception {
+        run();
+        return ExitCode.OK.code();
+    }
+}
