@@ -201,11 +201,11 @@ final class TortureRun {
     /** Whatever the plan had time for: a member change, and restarts in a quiet moment. */
     private void lastFaults(FaultRunner faults) {
         faults.strike(new FaultPlan.Planned(
-                Duration.ZERO, Duration.ZERO, new MemberChange(), MemberChange.ROLE, options.seed));
+                Duration.ZERO, Duration.ZERO, MemberChange.FAULT, MemberChange.ROLE, options.seed));
         faults.strike(new FaultPlan.Planned(
                 Duration.ZERO,
                 options.length.dividedBy(QUIET_PART),
-                new Quiet(),
+                Quiet.FAULT,
                 Quiet.AFTER_COMPACTION,
                 options.seed));
     }

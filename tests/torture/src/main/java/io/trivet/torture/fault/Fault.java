@@ -1,49 +1,77 @@
 package io.trivet.torture.fault;
 
 import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.Own;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
-/** A way to break a cluster, and to repair it. Stateless: the same object can strike any number of times. */
-public interface Fault {
-
-    /** Its name in {@code --faults}. */
-    String name();
-
-    /** Its forms; a plan chooses one by its seed. */
-    List<Variant> variants();
-
-    /** Changes a cluster so that this fault is possible. */
-    default ClusterSpec prepare(ClusterSpec spec) {
-        return spec;
-    }
-
-    /** Why it is not possible on this machine, in one sentence; empty when it is. */
-    default Optional<String> missing() {
-        return Optional.empty();
-    }
-
-    /** Whether a node is without its data during the fault; a plan has only one such fault at a time. */
-    default boolean takesData() {
-        return false;
-    }
-
-    /** Whether no other fault may overlap, as it would be taken for what this one does. */
-    default boolean alone() {
-        return false;
-    }
-
-    /** For the plan: about how long the repair takes after the planned time. */
-    default Duration mending() {
-        return Duration.ZERO;
-    }
+/**
+ * A way to break a cluster, and to repair it. Stateless: the same object can strike any number of times.
+ *
+ * @param name its name in {@code --faults}
+ * @param strike breaks something, waits with {@link Injection#hold}, and repairs it. Runs on its own thread, at the same
+ *     time as other faults. Throws {@link Injection.Skipped} when there is nothing to break at this moment
+ * @param variants its forms; a plan chooses one by its seed
+ * @param needs what it needs of a cluster and of the machine
+ * @param mending for the plan: about how long the repair takes after the planned time
+ * @param takesData whether a node is without its data during the fault; a plan has only one such fault at a time
+ * @param alone whether no other fault may overlap, as it would be taken for what this one does
+ */
+public record Fault(
+        String name,
+        Consumer<Injection> strike,
+        List<Variant> variants,
+        Needs needs,
+        Duration mending,
+        boolean takesData,
+        boolean alone) {
 
     /**
-     * Breaks something, waits with {@link Injection#hold}, and repairs it. Runs on its own thread, at the same time as
-     * other faults.
+     * What makes a fault possible.
      *
-     * @throws Injection.Skipped when there is nothing to break at this moment
+     * @param prepare changes a cluster for it
+     * @param missing tells why this machine does not permit it, in one sentence; empty when it does
      */
-    void strike(Injection injection);
+    public record Needs(UnaryOperator<ClusterSpec> prepare, Supplier<Optional<String>> missing) {
+
+        /** Only settings, which every machine permits. */
+        public static Needs settings(UnaryOperator<ClusterSpec> prepare) {
+            return new Needs(prepare, Optional::empty);
+        }
+
+        /** A resource for each node. */
+        public static Needs own(Own resource) {
+            return new Needs(spec -> spec.withOwn(resource), resource::missing);
+        }
+    }
+
+    /** One that is possible in every cluster, may overlap with any other, and is repaired at once. */
+    public static Fault of(String name, Consumer<Injection> strike, List<Variant> variants) {
+        return new Fault(name, strike, variants, Needs.settings(spec -> spec), Duration.ZERO, false, false);
+    }
+
+    public Fault needing(Needs all) {
+        return new Fault(name, strike, variants, all, mending, takesData, alone);
+    }
+
+    public Fault mendedIn(Duration time) {
+        return new Fault(name, strike, variants, needs, time, takesData, alone);
+    }
+
+    public Fault takingData() {
+        return new Fault(name, strike, variants, needs, mending, true, alone);
+    }
+
+    public Fault withoutOverlap() {
+        return new Fault(name, strike, variants, needs, mending, takesData, true);
+    }
+
+    /** Its forms that are possible in a cluster with that many nodes. */
+    List<Variant> variantsFor(int nodes) {
+        return variants.stream().filter(variant -> variant.target().fits(nodes)).toList();
+    }
 }

@@ -93,8 +93,7 @@ public record FaultPlan(long seed, List<Planned> faults) {
         Planner(Random random, List<Fault> kinds, Duration end, int nodes, int lanes) {
             this.random = random;
             this.kinds = kinds.stream()
-                    .filter(kind -> kind.variants().stream()
-                            .anyMatch(variant -> variant.target().fits(nodes)))
+                    .filter(kind -> !kind.variantsFor(nodes).isEmpty())
                     .toList();
             this.end = end;
             this.nodes = nodes;
@@ -113,7 +112,8 @@ public record FaultPlan(long seed, List<Planned> faults) {
         }
 
         private boolean place(Fault fault) {
-            Variant variant = variant(fault);
+            List<Variant> fitting = fault.variantsFor(nodes);
+            Variant variant = fitting.get(random.nextInt(fitting.size()));
             boolean alone = fault.alone() || variant.target() == Target.ALL;
             int lane = List.of(free).indexOf(Collections.min(List.of(free)));
             Duration at = alone ? Collections.max(List.of(free)) : free[lane];
@@ -148,13 +148,6 @@ public record FaultPlan(long seed, List<Planned> faults) {
                 next.addAll(round);
             }
             return next.remove();
-        }
-
-        private Variant variant(Fault fault) {
-            List<Variant> fitting = fault.variants().stream()
-                    .filter(variant -> variant.target().fits(nodes))
-                    .toList();
-            return fitting.get(random.nextInt(fitting.size()));
         }
 
         private Duration gap() {

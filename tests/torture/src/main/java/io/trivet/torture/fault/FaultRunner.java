@@ -127,7 +127,7 @@ public final class FaultRunner implements AutoCloseable {
         Injection injection = new Injection(cluster, planned, casualties, alarms, clients, stop, violations::add);
         long begin = System.nanoTime();
         try {
-            planned.fault().strike(injection);
+            planned.fault().strike().accept(injection);
         } catch (Injection.Skipped e) {
             injection.note("skipped: " + e.getMessage());
         } catch (RuntimeException e) {
@@ -142,9 +142,7 @@ public final class FaultRunner implements AutoCloseable {
     /** Causes each of these faults that has not struck yet, one at a time, and whenever all nodes are ready. */
     public void strikeMissing(List<Fault> kinds, Random random) {
         for (Fault kind : kinds) {
-            List<Variant> variants = kind.variants().stream()
-                    .filter(variant -> variant.target().fits(cluster.nodes().size()))
-                    .toList();
+            List<Variant> variants = kind.variantsFor(cluster.nodes().size());
             for (int i = 0; i < ATTEMPTS && !variants.isEmpty() && !hasStruck(kind); i++) {
                 cluster.awaitReady(LAST_STRIKE);
                 Variant variant = variants.get(random.nextInt(variants.size()));

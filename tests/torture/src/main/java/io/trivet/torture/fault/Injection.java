@@ -68,7 +68,7 @@ public final class Injection {
         return cluster;
     }
 
-    /** The links of the cluster, for faults that request them in {@link Fault#prepare}. */
+    /** The links of the cluster, for faults that request them in {@link Fault#needs}. */
     public Links links() {
         return cluster.links().orElseThrow(() -> new IllegalStateException("the nodes share one network"));
     }

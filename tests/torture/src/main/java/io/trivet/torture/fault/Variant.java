@@ -1,6 +1,7 @@
 package io.trivet.torture.fault;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * One form of a fault.
@@ -18,6 +19,12 @@ public record Variant(Target target, String detail, Duration shortest, Duration 
 
     public static Variant of(Target target, String detail, long shortestMillis, long longestMillis) {
         return new Variant(target, detail, Duration.ofMillis(shortestMillis), Duration.ofMillis(longestMillis));
+    }
+
+    /** One form for the leader, and the same for a follower. */
+    public static List<Variant> anyNode(long shortestMillis, long longestMillis) {
+        return List.of(
+                of(Target.LEADER, shortestMillis, longestMillis), of(Target.FOLLOWER, shortestMillis, longestMillis));
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
 import io.trivet.torture.fault.disk.DamagedLeader;
 import io.trivet.torture.fault.disk.DiskFull;
-import io.trivet.torture.fault.disk.DiskHang;
 import io.trivet.torture.fault.disk.FileDamage;
 import io.trivet.torture.fault.disk.Forgetting;
 import io.trivet.torture.fault.disk.OlderCopy;
@@ -16,11 +15,11 @@ import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.fault.process.ClockShift;
 import io.trivet.torture.fault.process.Crash;
-import io.trivet.torture.fault.process.Handover;
 import io.trivet.torture.fault.process.Pause;
 import io.trivet.torture.fault.process.RollingRestart;
 import io.trivet.torture.fault.process.SnapshotInstall;
 import io.trivet.torture.fault.process.Starvation;
+import io.trivet.torture.fault.process.SwitchFault;
 import io.trivet.torture.fault.process.Transfer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,32 +38,32 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             Crash.KILL,
             Crash.KILL_ALL,
             Crash.POWER_LOSS,
-            new Pause(),
+            Pause.FAULT,
             LinkFault.PARTITION,
             LinkFault.ONE_WAY,
             LinkFault.BRIDGE,
             LinkFault.FLAP,
             LinkFault.LOSS,
             LinkFault.SLOW_LINK,
-            new Starvation(),
-            new RollingRestart(),
-            new Transfer(),
-            new MemberChange(),
-            new Quiet(),
-            new SnapshotInstall(),
-            new DiskFull(),
-            new DiskHang(),
-            new Handover(),
-            new Replace(),
+            Starvation.FAULT,
+            RollingRestart.FAULT,
+            Transfer.FAULT,
+            MemberChange.FAULT,
+            Quiet.FAULT,
+            SnapshotInstall.FAULT,
+            DiskFull.FAULT,
+            SwitchFault.DISK_HANG,
+            SwitchFault.HANDOVER,
+            Replace.FAULT,
             FileDamage.BIT_FLIP,
             FileDamage.BAD_DISK,
-            new TwoDamaged(),
-            new Forgetting(),
-            new DamagedLeader(),
-            new OlderCopy(),
+            TwoDamaged.FAULT,
+            Forgetting.FAULT,
+            DamagedLeader.FAULT,
+            OlderCopy.FAULT,
             ClockShift.MINUTES,
             ClockShift.DAYS,
-            new Http2Clients());
+            Http2Clients.FAULT);
 
     /** The names of all faults. */
     public static List<String> names() {
@@ -98,7 +97,7 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
         List<Fault> kept = new ArrayList<>();
         Map<String, String> dropped = new LinkedHashMap<>(notRun);
         for (Fault fault : possible) {
-            if (fault.takesData() && !(fault instanceof MemberChange)) {
+            if (fault.takesData() && !fault.equals(MemberChange.FAULT)) {
                 dropped.put(fault.name(), "the level is held");
             } else {
                 kept.add(fault);
@@ -111,14 +110,14 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
     public ClusterSpec prepare(ClusterSpec spec) {
         ClusterSpec prepared = spec;
         for (Fault fault : possible) {
-            prepared = fault.prepare(prepared);
+            prepared = fault.needs().prepare().apply(prepared);
         }
         return prepared;
     }
 
     private static FaultChoice of(List<Fault> chosen) {
         Map<String, String> notRun = new LinkedHashMap<>();
-        chosen.forEach(fault -> fault.missing().ifPresent(reason -> notRun.put(fault.name(), reason)));
+        chosen.forEach(fault -> fault.needs().missing().get().ifPresent(reason -> notRun.put(fault.name(), reason)));
         List<Fault> possible = chosen.stream()
                 .filter(fault -> !notRun.containsKey(fault.name()))
                 .distinct()

@@ -5,15 +5,13 @@ import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
-import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 
 /** Opens a connection with each {@link ClientFault} to one node, which must go on serving a {@link Neighbour}. */
-public final class Http2Clients implements Fault {
+public final class Http2Clients {
 
     private static final Duration RECOVERY = Duration.ofSeconds(30);
 
@@ -23,28 +21,13 @@ public final class Http2Clients implements Fault {
      */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    @Override
-    public String name() {
-        return "http2-clients";
-    }
+    public static final Fault FAULT = Fault.of("http2-clients", Http2Clients::strike, Variant.anyNode(0, 0))
+            .withoutOverlap()
+            .mendedIn(Duration.ofSeconds(7));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.LEADER, 0, 0), Variant.of(Target.FOLLOWER, 0, 0));
-    }
+    private Http2Clients() {}
 
-    @Override
-    public boolean alone() {
-        return true;
-    }
-
-    @Override
-    public Duration mending() {
-        return Duration.ofSeconds(7);
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         NodeProcess node = injection.take().get(0);
         Neighbour neighbour = new Neighbour(node.client());
         if (!injection.hold(RECOVERY, neighbour::isServed)) {

@@ -1,7 +1,7 @@
 package io.trivet.torture.fault.disk;
 
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
@@ -13,37 +13,24 @@ import java.util.List;
  * Flips a bit in a table file of a node, and has that node lead while another one needs a snapshot. The damaged node may exit with the code
  * for failed storage, and repairs itself. No other node may exit, and in the end all replicas are equal.
  */
-public final class DamagedLeader extends DataFault {
+public final class DamagedLeader {
 
     private static final String RESTARTED = "with a restart";
     private static final String SAVED = "saved a snapshot";
     private static final int SNAPSHOTS = 2;
     private static final Duration LEAD = Duration.ofSeconds(5);
     private static final Duration READY = Duration.ofSeconds(60);
-    private static final Duration MENDING = Duration.ofSeconds(14);
 
-    @Override
-    public String name() {
-        return "bitflip-lead";
-    }
+    public static final Fault FAULT = DataFault.of(
+                    "bitflip-lead",
+                    DamagedLeader::strike,
+                    List.of(Variant.of(Target.TWO, 2000, 4000), Variant.of(Target.TWO, RESTARTED, 2000, 4000)))
+            .needing(FileDamage.NEEDS)
+            .mendedIn(Duration.ofSeconds(14));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.TWO, 2000, 4000), Variant.of(Target.TWO, RESTARTED, 2000, 4000));
-    }
+    private DamagedLeader() {}
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return FileDamage.BIT_FLIP.prepare(spec);
-    }
-
-    @Override
-    public Duration mending() {
-        return MENDING;
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         List<NodeProcess> nodes = injection.take();
         if (nodes.size() < 2) {
             throw new Injection.Skipped("another fault holds one of the two nodes");

@@ -5,13 +5,15 @@ import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
+import io.trivet.torture.fault.Variant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** A fault that costs a node its data. The node then repairs itself, or is replaced in the documented way. */
-abstract class DataFault implements Fault {
+/** What the faults share that cost a node its data. The node then repairs itself, or is replaced in the documented way. */
+final class DataFault {
 
     private static final int VOTERS = 3;
     private static final Duration COMMAND = Duration.ofMinutes(2);
@@ -21,14 +23,10 @@ abstract class DataFault implements Fault {
 
     private static final Duration MENDING = Duration.ofSeconds(9);
 
-    @Override
-    public Duration mending() {
-        return MENDING;
-    }
+    private DataFault() {}
 
-    @Override
-    public final boolean takesData() {
-        return true;
+    static Fault of(String name, Consumer<Injection> strike, List<Variant> variants) {
+        return Fault.of(name, strike, variants).takingData().mendedIn(MENDING);
     }
 
     /**

@@ -2,68 +2,45 @@ package io.trivet.torture.fault.disk;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
 import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Fault.Needs;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Fills the file system of one node, while it runs or before it starts. The node may end with the exit code for failed
  * storage, but it must not acknowledge anything that it has not written.
  */
-public final class DiskFull implements Fault {
+public final class DiskFull {
 
     private static final String STARTING = "at its start";
     private static final int STORAGE_FAILED = 6;
-    private static final Duration START = Duration.ofSeconds(3);
 
     private static final String KEY = FaultRunner.KEYS + "room";
     private static final Duration READY = Duration.ofSeconds(60);
 
-    @Override
-    public String name() {
-        return "disk-full";
-    }
+    public static final Fault FAULT = Fault.of(
+                    "disk-full",
+                    DiskFull::strike,
+                    List.of(
+                            Variant.of(Target.LEADER, 2000, 5000),
+                            Variant.of(Target.FOLLOWER, 2000, 5000),
+                            Variant.of(Target.LEADER, STARTING, 2000, 5000),
+                            Variant.of(Target.FOLLOWER, STARTING, 2000, 5000)))
+            .needing(Needs.own(Own.DISK))
+            .takingData()
+            .mendedIn(Duration.ofSeconds(3));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(
-                Variant.of(Target.LEADER, 2000, 5000),
-                Variant.of(Target.FOLLOWER, 2000, 5000),
-                Variant.of(Target.LEADER, STARTING, 2000, 5000),
-                Variant.of(Target.FOLLOWER, STARTING, 2000, 5000));
-    }
+    private DiskFull() {}
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return spec.withOwn(Own.DISK);
-    }
-
-    @Override
-    public Optional<String> missing() {
-        return Own.DISK.missing();
-    }
-
-    @Override
-    public Duration mending() {
-        return START;
-    }
-
-    @Override
-    public boolean takesData() {
-        return true;
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         NodeProcess node = injection.takeWithData();
         Disk disk = node.disk().orElseThrow();
         boolean starting = injection.variant().detail().equals(STARTING);

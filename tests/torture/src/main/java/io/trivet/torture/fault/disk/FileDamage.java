@@ -1,7 +1,8 @@
 package io.trivet.torture.fault.disk;
 
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Fault.Needs;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
@@ -12,42 +13,30 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Damages a random file of a node, which runs or is stopped. The node must serve nothing wrong, and repair itself without an operator. */
-public final class FileDamage extends DataFault {
-    public static final FileDamage BIT_FLIP = new FileDamage("bitflip", List.of(Harm.BIT));
-    public static final FileDamage BAD_DISK = new FileDamage("bad-disk", List.of(Harm.SECTOR, Harm.CUT, Harm.LOST));
+public final class FileDamage {
+
+    /** Nodes have snapshots that can be damaged, and may repair themselves often. */
+    static final Needs NEEDS = Needs.settings(spec -> Supervisor.prepare(SnapshotInstall.prepare(spec)));
 
     /** The large parts are listed twice, so that they are hit more often. */
     private static final List<String> PARTS = List.of(
             "raft/log", "store", "raft/snapshot", "raft/log", "store", "raft/snapshot", "raft/meta", "node.json");
 
-    private final String name;
-    private final List<Harm> harms;
+    public static final Fault BIT_FLIP = of("bitflip", List.of(Harm.BIT));
+    public static final Fault BAD_DISK = of("bad-disk", List.of(Harm.SECTOR, Harm.CUT, Harm.LOST));
 
-    private FileDamage(String name, List<Harm> harms) {
-        this.name = name;
-        this.harms = harms;
-    }
+    private FileDamage() {}
 
-    @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public List<Variant> variants() {
-        return PARTS.stream()
+    private static Fault of(String name, List<Harm> harms) {
+        List<Variant> variants = PARTS.stream()
                 .flatMap(part ->
                         Stream.of(Variant.of(Target.LEADER, part, 0, 500), Variant.of(Target.FOLLOWER, part, 0, 500)))
                 .toList();
+        return DataFault.of(name, injection -> strike(injection, harms), variants)
+                .needing(NEEDS);
     }
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return Supervisor.prepare(new SnapshotInstall().prepare(spec));
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection, List<Harm> harms) {
         if (injection.cluster().voters() < 2) {
             throw new Injection.Skipped("a single voter has no other to repair itself from");
         }

@@ -2,8 +2,9 @@ package io.trivet.torture.fault.disk;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Fault.Needs;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
@@ -15,7 +16,7 @@ import java.util.List;
  * Has one of three voters forget writes that only one other has, and takes that other one away. The node knows that it has forgotten, or was
  * told so. It must not form a quorum with the third, and must repair itself when all are back.
  */
-public final class Forgetting extends DataFault {
+public final class Forgetting {
     private static final String LOST_LOG = "lost log";
     private static final String OLDER_COPY = "older copy";
     private static final String KEY = FaultRunner.KEYS + "forgetting";
@@ -25,31 +26,20 @@ public final class Forgetting extends DataFault {
     private static final Duration DECISION = Duration.ofMinutes(2);
 
     private static final Duration WRITING = Duration.ofSeconds(1);
-    private static final Duration MENDING = Duration.ofSeconds(14);
 
-    @Override
-    public String name() {
-        return "forgetting";
-    }
+    public static final Fault FAULT = DataFault.of(
+                    "forgetting",
+                    Forgetting::strike,
+                    List.of(
+                            Variant.of(Target.ALL, LOST_LOG, 2000, 3000),
+                            Variant.of(Target.ALL, OLDER_COPY, 2000, 3000)))
+            .needing(Needs.settings(Supervisor::prepare))
+            .mendedIn(Duration.ofSeconds(14));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.ALL, LOST_LOG, 2000, 3000), Variant.of(Target.ALL, OLDER_COPY, 2000, 3000));
-    }
+    private Forgetting() {}
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return Supervisor.prepare(spec);
-    }
-
-    @Override
-    public Duration mending() {
-        return MENDING;
-    }
-
-    @Override
-    public void strike(Injection injection) {
-        List<NodeProcess> voters = takeThreeVoters(injection);
+    private static void strike(Injection injection) {
+        List<NodeProcess> voters = DataFault.takeThreeVoters(injection);
         NodeProcess keeper = voters.get(0);
         NodeProcess forgetful = voters.get(1);
         NodeProcess behind = voters.get(2);

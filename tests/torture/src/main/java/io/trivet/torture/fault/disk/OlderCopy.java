@@ -6,6 +6,7 @@ import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
@@ -21,31 +22,20 @@ import java.util.List;
  * in between, which only one other node has. That node must exit when it meets the cluster that has lost the write, and is replaced. While
  * that write is made, the two nodes listen at ports that no client knows, so no recorded write is lost.
  */
-public final class OlderCopy extends DataFault {
+public final class OlderCopy {
 
     private static final int DIVERGED = 4;
     private static final String KEY = FaultRunner.KEYS + "older-copy";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration MENDING = Duration.ofSeconds(18);
 
-    @Override
-    public String name() {
-        return "older-copy";
-    }
+    public static final Fault FAULT = DataFault.of(
+                    "older-copy", OlderCopy::strike, List.of(Variant.of(Target.ALL, 0, 500)))
+            .mendedIn(Duration.ofSeconds(18));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.ALL, 0, 500));
-    }
+    private OlderCopy() {}
 
-    @Override
-    public Duration mending() {
-        return MENDING;
-    }
-
-    @Override
-    public void strike(Injection injection) {
-        List<NodeProcess> voters = takeThreeVoters(injection);
+    private static void strike(Injection injection) {
+        List<NodeProcess> voters = DataFault.takeThreeVoters(injection);
         NodeProcess keeper = voters.get(0);
         NodeProcess forgetful = voters.get(1);
         injection.riskData(keeper);
@@ -65,7 +55,7 @@ public final class OlderCopy extends DataFault {
                 PATIENCE,
                 () -> !keeper.alive() || keeper.client().ready());
         check(injection, keeper);
-        replace(injection, keeper);
+        DataFault.replace(injection, keeper);
     }
 
     private static void writeUnseen(NodeProcess keeper, NodeProcess forgetful) {

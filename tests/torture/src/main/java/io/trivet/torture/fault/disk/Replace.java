@@ -1,6 +1,7 @@
 package io.trivet.torture.fault.disk;
 
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
@@ -8,33 +9,29 @@ import java.time.Duration;
 import java.util.List;
 
 /** Kills a node with SIGKILL and deletes its data folder. Its successor may stand still while it loads its data. */
-public final class Replace extends DataFault {
+public final class Replace {
 
     private static final String PAUSES = "with pauses";
     private static final int MOST_PAUSES = 3;
     private static final int LONGEST_PAUSE_MILLIS = 3_000;
     private static final int LONGEST_STEP_MILLIS = 1_500;
 
-    @Override
-    public String name() {
-        return "replace";
-    }
+    public static final Fault FAULT = DataFault.of(
+            "replace",
+            Replace::strike,
+            List.of(
+                    Variant.of(Target.LEADER, 0, 3000),
+                    Variant.of(Target.FOLLOWER, 0, 3000),
+                    Variant.of(Target.FOLLOWER, PAUSES, 0, 3000)));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(
-                Variant.of(Target.LEADER, 0, 3000),
-                Variant.of(Target.FOLLOWER, 0, 3000),
-                Variant.of(Target.FOLLOWER, PAUSES, 0, 3000));
-    }
+    private Replace() {}
 
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         NodeProcess node = injection.takeWithData();
         node.kill9();
         injection.hold();
         boolean pauses = injection.variant().detail().equals(PAUSES);
-        replace(injection, node, pauses ? () -> pause(injection, node) : () -> {});
+        DataFault.replace(injection, node, pauses ? () -> pause(injection, node) : () -> {});
     }
 
     private static void pause(Injection injection, NodeProcess node) {

@@ -1,7 +1,7 @@
 package io.trivet.torture.fault.disk;
 
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
@@ -9,32 +9,28 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Kills all nodes under load, and flips a bit on two of three voters, in different places. The cluster must serve again by itself. */
-public final class TwoDamaged extends DataFault {
+public final class TwoDamaged {
     private static final String LOG = "raft/log";
     private static final String STORE = "store";
     private static final String AND = " and ";
 
-    @Override
-    public String name() {
-        return "two-damaged";
-    }
+    public static final Fault FAULT = DataFault.of(
+                    "two-damaged",
+                    TwoDamaged::strike,
+                    Stream.of(
+                                    LOG + AND + STORE,
+                                    STORE + AND + STORE,
+                                    LOG + AND + LOG,
+                                    "raft/snapshot" + AND + "raft/meta")
+                            .map(parts -> Variant.of(Target.ALL, parts, 0, 500))
+                            .toList())
+            .needing(FileDamage.NEEDS);
 
-    @Override
-    public List<Variant> variants() {
-        return Stream.of(LOG + AND + STORE, STORE + AND + STORE, LOG + AND + LOG, "raft/snapshot" + AND + "raft/meta")
-                .map(parts -> Variant.of(Target.ALL, parts, 0, 500))
-                .toList();
-    }
-
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return FileDamage.BIT_FLIP.prepare(spec);
-    }
+    private TwoDamaged() {}
 
     /** Two nodes that may both have lost their last entry cannot know what they have acknowledged, so one end is spared. */
-    @Override
-    public void strike(Injection injection) {
-        List<NodeProcess> voters = takeThreeVoters(injection);
+    private static void strike(Injection injection) {
+        List<NodeProcess> voters = DataFault.takeThreeVoters(injection);
         injection.riskData(voters.get(0));
         injection.cluster().killAll();
         String[] parts = injection.variant().detail().split(AND, -1);

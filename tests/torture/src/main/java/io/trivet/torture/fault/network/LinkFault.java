@@ -1,27 +1,20 @@
 package io.trivet.torture.fault.network;
 
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
 import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Fault.Needs;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
-/**
- * A fault of the links between the nodes; their processes continue.
- *
- * @param flaps whether the loss comes and goes
- * @param lose drops packets on the target's links
- */
-public record LinkFault(
-        String name, List<Variant> variants, boolean flaps, BiFunction<Injection, NodeProcess, Links.Loss> lose)
-        implements Fault {
+/** The faults of the links between the nodes; their processes continue. */
+public final class LinkFault {
 
     private static final String DEAF = "hears nothing";
     private static final String MUTE = "is not heard";
@@ -34,62 +27,47 @@ public record LinkFault(
     private static final int MOST_KILOBYTES = 1_000;
 
     /** Cuts one node off from all others. */
-    public static final LinkFault PARTITION = new LinkFault("partition", anyNode(500, 6000), false, LinkFault::isolate);
+    public static final Fault PARTITION = steady("partition", Variant.anyNode(500, 6000), LinkFault::isolate);
 
     /** One node receives nothing from the others, or they receive nothing from it. */
-    public static final LinkFault ONE_WAY = new LinkFault(
+    public static final Fault ONE_WAY = steady(
             "one-way",
             List.of(
                     Variant.of(Target.LEADER, DEAF, 1000, 5000),
                     Variant.of(Target.LEADER, MUTE, 1000, 5000),
                     Variant.of(Target.FOLLOWER, DEAF, 1000, 5000),
                     Variant.of(Target.FOLLOWER, MUTE, 1000, 5000)),
-            false,
             LinkFault::cutOneWay);
 
     /** Divides the nodes into two halves with one node in common. */
-    public static final LinkFault BRIDGE = new LinkFault("bridge", anyNode(1000, 5000), false, LinkFault::bridge);
+    public static final Fault BRIDGE = steady("bridge", Variant.anyNode(1000, 5000), LinkFault::bridge);
 
     /** Cuts one node off and connects it again, over and over. */
-    public static final LinkFault FLAP = new LinkFault("flap", anyNode(2000, 6000), true, LinkFault::isolate);
+    public static final Fault FLAP =
+            Fault.of("flap", LinkFault::flap, Variant.anyNode(2000, 6000)).needing(Needs.own(Own.NETWORK));
 
     /** Drops packets from and to one node at random. */
-    public static final LinkFault LOSS = new LinkFault("loss", anyNode(1000, 4000), false, LinkFault::dropSome);
+    public static final Fault LOSS = steady("loss", Variant.anyNode(1000, 4000), LinkFault::dropSome);
 
     /** Connects one node to the others by slow lines. */
-    public static final LinkFault SLOW_LINK = new LinkFault("slow-link", anyNode(2000, 8000), false, LinkFault::slow);
+    public static final Fault SLOW_LINK = steady("slow-link", Variant.anyNode(2000, 8000), LinkFault::slow);
 
-    private static List<Variant> anyNode(int leastMillis, int mostMillis) {
-        return List.of(
-                Variant.of(Target.LEADER, leastMillis, mostMillis),
-                Variant.of(Target.FOLLOWER, leastMillis, mostMillis));
+    private LinkFault() {}
+
+    /** @param lose drops packets on the target's links, for as long as the fault lasts */
+    private static Fault steady(
+            String name, List<Variant> variants, BiFunction<Injection, NodeProcess, Links.Loss> lose) {
+        Consumer<Injection> strike =
+                injection -> during(lose.apply(injection, injection.choose()), injection, injection.lasting());
+        return Fault.of(name, strike, variants).needing(Needs.own(Own.NETWORK));
     }
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return spec.withOwn(Own.NETWORK);
-    }
-
-    @Override
-    public Optional<String> missing() {
-        return Own.NETWORK.missing();
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void flap(Injection injection) {
         NodeProcess node = injection.choose();
-        if (flaps) {
-            flap(injection, node);
-        } else {
-            during(lose.apply(injection, node), injection, injection.lasting());
-        }
-    }
-
-    private void flap(Injection injection, NodeProcess node) {
         long start = System.nanoTime();
         while (!injection.stopping()
                 && System.nanoTime() - start < injection.lasting().toNanos()) {
-            during(lose.apply(injection, node), injection, upTo(LONGEST_CUT_MILLIS, injection));
+            during(isolate(injection, node), injection, upTo(LONGEST_CUT_MILLIS, injection));
             injection.hold(upTo(LONGEST_JOIN_MILLIS, injection));
         }
     }

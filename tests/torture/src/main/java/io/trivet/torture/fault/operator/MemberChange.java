@@ -10,39 +10,27 @@ import java.time.Duration;
 import java.util.List;
 
 /** Changes a member's role, or removes it and adds it with an empty data directory. Afterwards all have their old roles. */
-public final class MemberChange implements Fault {
+public final class MemberChange {
 
     /** A voter becomes an observer, or the reverse. */
     public static final Variant ROLE = Variant.of(Target.FOLLOWER, "changes its role", 0, 2000);
 
     private static final String LEAVES = "leaves and joins";
 
-    @Override
-    public String name() {
-        return "members";
-    }
+    public static final Fault FAULT = Fault.of(
+                    "members",
+                    MemberChange::strike,
+                    List.of(
+                            ROLE,
+                            Variant.of(Target.LEADER, ROLE.detail(), 0, 2000),
+                            Variant.of(Target.FOLLOWER, LEAVES, 0, 2000),
+                            Variant.of(Target.LEADER, LEAVES, 0, 2000)))
+            .takingData()
+            .mendedIn(Duration.ofSeconds(4));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(
-                ROLE,
-                Variant.of(Target.LEADER, ROLE.detail(), 0, 2000),
-                Variant.of(Target.FOLLOWER, LEAVES, 0, 2000),
-                Variant.of(Target.LEADER, LEAVES, 0, 2000));
-    }
+    private MemberChange() {}
 
-    @Override
-    public boolean takesData() {
-        return true;
-    }
-
-    @Override
-    public Duration mending() {
-        return Duration.ofSeconds(4);
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         NodeProcess node = injection.takeWithData();
         Operator operator = injection.cluster().operator();
         boolean observer = injection.cluster().observers().contains(node);

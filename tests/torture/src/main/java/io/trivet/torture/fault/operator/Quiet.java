@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Pauses the writes, leaves one kind of entry as the last of the log, restarts a voter and the observers, and compares the replicas.
  * Under load, the next write would hide what a restart makes of that entry. Further kinds follow while there is time.
  */
-public final class Quiet implements Fault {
+public final class Quiet {
 
     /** Its name. */
     public static final String NAME = "quiet";
@@ -25,27 +25,19 @@ public final class Quiet implements Fault {
     /** The form that begins with etcd's compaction. */
     public static final Variant AFTER_COMPACTION = variant(LastEntry.COMPACTION);
 
+    public static final Fault FAULT = Fault.of(
+                    NAME,
+                    Quiet::strike,
+                    Stream.of(LastEntry.values()).map(Quiet::variant).toList())
+            .mendedIn(Duration.ofSeconds(7));
+
+    private Quiet() {}
+
     private static Variant variant(LastEntry first) {
         return Variant.of(Target.ALL, "after " + first, 0, 10_000);
     }
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public List<Variant> variants() {
-        return Stream.of(LastEntry.values()).map(Quiet::variant).toList();
-    }
-
-    @Override
-    public Duration mending() {
-        return Duration.ofSeconds(7);
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         if (injection.take().size() < injection.cluster().nodes().size()) {
             throw new Injection.Skipped("it needs all nodes");
         }

@@ -1,10 +1,10 @@
 package io.trivet.torture.fault.process;
 
 import io.trivet.torture.cluster.Clock;
-import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
 import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Fault.Needs;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
@@ -15,48 +15,37 @@ import java.util.Optional;
 /**
  * Sets the wall clock of one node wrong, while it runs or before it starts, and then right again. A node that starts with a wrong
  * clock gets the leadership, because only the leader's clock is written to the log.
- *
- * @param unit the least by which the clock is wrong
- * @param most by how many units at most
  */
-public record ClockShift(String name, Duration unit, int most) implements Fault {
-
-    public static final ClockShift MINUTES = new ClockShift("clock", Duration.ofMinutes(1), 10);
-
-    /** Longer than the outcome of a write with an {@code Idempotency-Key} is kept. */
-    public static final ClockShift DAYS = new ClockShift("clock-days", Duration.ofDays(1), 30);
+public final class ClockShift {
 
     private static final String FORWARDS = "forwards";
     private static final String BACKWARDS = "backwards";
     private static final String FROM_ITS_START = " from its start";
     private static final Duration START = Duration.ofSeconds(15);
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(
+    public static final Fault MINUTES = of("clock", Duration.ofMinutes(1), 10);
+
+    /** Longer than the outcome of a write with an {@code Idempotency-Key} is kept. */
+    public static final Fault DAYS = of("clock-days", Duration.ofDays(1), 30);
+
+    private ClockShift() {}
+
+    /**
+     * @param unit the least by which the clock is wrong
+     * @param most by how many units at most
+     */
+    private static Fault of(String name, Duration unit, int most) {
+        List<Variant> variants = List.of(
                 Variant.of(Target.LEADER, FORWARDS, 1500, 5000),
                 Variant.of(Target.LEADER, BACKWARDS, 1500, 5000),
                 Variant.of(Target.FOLLOWER, FORWARDS + FROM_ITS_START, 1500, 5000),
                 Variant.of(Target.FOLLOWER, BACKWARDS + FROM_ITS_START, 1500, 5000));
+        return Fault.of(name, injection -> strike(injection, unit, most), variants)
+                .needing(Needs.own(Own.CLOCK))
+                .mendedIn(Duration.ofSeconds(2));
     }
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
-        return spec.withOwn(Own.CLOCK);
-    }
-
-    @Override
-    public Optional<String> missing() {
-        return Own.CLOCK.missing();
-    }
-
-    @Override
-    public Duration mending() {
-        return Duration.ofSeconds(2);
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection, Duration unit, int most) {
         int seconds = Math.toIntExact(unit.toSeconds());
         Duration offset = Duration.ofSeconds(seconds + injection.random().nextInt(seconds * (most - 1)));
         String detail = injection.variant().detail();

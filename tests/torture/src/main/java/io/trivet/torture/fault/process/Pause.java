@@ -11,24 +11,20 @@ import java.util.List;
  * Freezes one node with SIGSTOP, and continues it with SIGCONT, for less or for more than the election timeout of one
  * second.
  */
-public final class Pause implements Fault {
+public final class Pause {
 
-    @Override
-    public String name() {
-        return "pause";
-    }
+    public static final Fault FAULT = Fault.of(
+            "pause",
+            Pause::strike,
+            List.of(
+                    Variant.of(Target.LEADER, "shortly", 100, 800),
+                    Variant.of(Target.LEADER, "for an election", 1500, 5000),
+                    Variant.of(Target.FOLLOWER, "shortly", 100, 800),
+                    Variant.of(Target.FOLLOWER, "for an election", 1500, 5000)));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(
-                Variant.of(Target.LEADER, "shortly", 100, 800),
-                Variant.of(Target.LEADER, "for an election", 1500, 5000),
-                Variant.of(Target.FOLLOWER, "shortly", 100, 800),
-                Variant.of(Target.FOLLOWER, "for an election", 1500, 5000));
-    }
+    private Pause() {}
 
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         List<NodeProcess> nodes = injection.take();
         nodes.forEach(NodeProcess::pause);
         injection.hold();

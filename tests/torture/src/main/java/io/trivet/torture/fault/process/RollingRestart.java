@@ -10,30 +10,19 @@ import java.time.Duration;
 import java.util.List;
 
 /** Stops one node after the other with SIGTERM, starts it again and waits until it is ready, as an operator would. */
-public final class RollingRestart implements Fault {
+public final class RollingRestart {
 
     private static final int TERMINATED = 143;
     private static final Duration STOP = Duration.ofSeconds(60);
     private static final Duration READY = Duration.ofSeconds(60);
-    private static final Duration ALL_NODES = Duration.ofSeconds(9);
 
-    @Override
-    public String name() {
-        return "restart";
-    }
+    public static final Fault FAULT = Fault.of(
+                    "restart", RollingRestart::strike, List.of(Variant.of(Target.ALL, "one by one", 0, 0)))
+            .mendedIn(Duration.ofSeconds(9));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.ALL, "one by one", 0, 0));
-    }
+    private RollingRestart() {}
 
-    @Override
-    public Duration mending() {
-        return ALL_NODES;
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         for (NodeProcess node : injection.take()) {
             node.terminate();
             if (node.awaitExit(STOP).isEmpty()) {

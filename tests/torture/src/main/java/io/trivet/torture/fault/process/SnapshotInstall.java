@@ -3,8 +3,8 @@ package io.trivet.torture.fault.process;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.fault.Fault;
+import io.trivet.torture.fault.Fault.Needs;
 import io.trivet.torture.fault.Injection;
-import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
 import java.time.Duration;
 import java.util.List;
@@ -13,37 +13,26 @@ import java.util.List;
  * Stops a node until the others have truncated the log that it lacks, so that it has to receive a snapshot. All nodes
  * take a snapshot every hundred entries, so this often happens after other faults too.
  */
-public final class SnapshotInstall implements Fault {
+public final class SnapshotInstall {
 
     private static final String ENTRIES = "100";
     private static final String SAVED = "saved a snapshot";
     private static final String LOADED = "loaded the snapshot";
     private static final int SNAPSHOTS = 3;
     private static final Duration READY = Duration.ofSeconds(15);
-    private static final Duration START = Duration.ofSeconds(4);
 
-    @Override
-    public String name() {
-        return "snapshot";
-    }
+    public static final Fault FAULT = Fault.of("snapshot", SnapshotInstall::strike, Variant.anyNode(6000, 9000))
+            .needing(Needs.settings(SnapshotInstall::prepare))
+            .mendedIn(Duration.ofSeconds(4));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.LEADER, 6000, 9000), Variant.of(Target.FOLLOWER, 6000, 9000));
-    }
+    private SnapshotInstall() {}
 
-    @Override
-    public ClusterSpec prepare(ClusterSpec spec) {
+    /** Has the nodes take snapshots often. */
+    public static ClusterSpec prepare(ClusterSpec spec) {
         return spec.with("raft.snapshot_log_entries", ENTRIES);
     }
 
-    @Override
-    public Duration mending() {
-        return START;
-    }
-
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         NodeProcess node = injection.take().get(0);
         List<NodeProcess> others = injection.cluster().others(node);
         long before = saved(others);

@@ -11,22 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** Transfers the leadership from node to node through the API. */
-public final class Transfer implements Fault {
+public final class Transfer {
 
     private static final int LONGEST_PAUSE_MILLIS = 800;
 
-    @Override
-    public String name() {
-        return "transfer";
-    }
+    public static final Fault FAULT =
+            Fault.of("transfer", Transfer::strike, List.of(Variant.of(Target.LEADER, "over and over", 500, 4000)));
 
-    @Override
-    public List<Variant> variants() {
-        return List.of(Variant.of(Target.LEADER, "over and over", 500, 4000));
-    }
+    private Transfer() {}
 
-    @Override
-    public void strike(Injection injection) {
+    private static void strike(Injection injection) {
         long start = System.nanoTime();
         int accepted = 0;
         do {
