@@ -110,15 +110,14 @@ final class Aftermath {
         RecordingClient client = new RecordingClient(process, node, history);
         try {
             for (String key : keys) {
-                Poll.until(node + " shows " + key, LAST_READ, () -> {
-                    node.requireAlive();
+                node.await("shows " + key, LAST_READ, () -> {
                     int status = client.get(key, ReadOptions.LINEARIZABLE).status();
                     return status == 200 || status == 404;
                 });
             }
             return Optional.empty();
         } catch (IllegalStateException e) {
-            return Optional.of(e.getMessage() + "; its log ends:\n" + node.logTail());
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -7,8 +7,8 @@ import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,12 +80,7 @@ final class Replicas {
     }
 
     private static String content(String json) {
-        JsonNode report;
-        try {
-            report = new ObjectMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        JsonNode report = Unchecked.get(() -> new ObjectMapper().readTree(json));
         return "revision " + report.get("revision").asText() + ", index "
                 + report.get("index").asText() + ", content "
                 + report.get("content_sha256").asText();

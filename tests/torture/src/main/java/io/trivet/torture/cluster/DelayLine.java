@@ -21,7 +21,8 @@ public final class DelayLine {
 
     /** Why this machine cannot delay packets, in one sentence; empty when it can. */
     public static Optional<String> missing() {
-        return Namespaces.missing()
+        return Own.NETWORK
+                .missing()
                 .or(() -> Files.isWritable(TUN) ? Optional.empty() : Optional.of("there is no " + TUN))
                 .or(() -> Tool.installed("curl") ? Optional.empty() : Optional.of("there is no `curl` on the path"))
                 .or(PROGRAM::missing);

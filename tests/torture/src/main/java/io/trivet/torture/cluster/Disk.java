@@ -1,11 +1,9 @@
 package io.trivet.torture.cluster;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +14,6 @@ import java.util.Optional;
  */
 public final class Disk {
 
-    private static final Duration COMMAND = Duration.ofSeconds(20);
     private static final Path MOUNTS = Path.of("/proc/self/mounts");
     private static final String ROOMY = "2g";
 
@@ -36,30 +33,38 @@ public final class Disk {
 
     /** Why there can be no such file system; empty when there can. This tries to mount one. */
     static Optional<String> missing() {
-        return Trial.RESULT;
+        if (!Tool.installed("mount")) {
+            return Optional.of("there is no `mount` on the path");
+        }
+        try {
+            Path folder = Files.createTempDirectory("trivet-disk");
+            try {
+                Disk trial = mount(folder);
+                trial.fill();
+                trial.unmount();
+                return Optional.empty();
+            } finally {
+                Files.delete(folder);
+            }
+        } catch (IOException | RuntimeException e) {
+            return Optional.of("no small file system can be mounted: " + e.getMessage());
+        }
     }
 
     /** Mounts an empty one at a folder, which is created. */
     static Disk mount(Path folder) {
-        try {
-            Files.createDirectories(folder);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        run("mount", "-t", "tmpfs", "-o", "size=" + ROOMY + ",nr_inodes=" + INODES, "trivet", folder.toString());
+        Unchecked.run(() -> Files.createDirectories(folder));
+        Tool.system(
+                "mount", "-t", "tmpfs", "-o", "size=" + ROOMY + ",nr_inodes=" + INODES, "trivet", folder.toString());
         return new Disk(folder);
     }
 
     /** Unmounts everything that is mounted below a folder, such as by a process that was killed. */
-    static void unmountBelow(Path folder) {
-        try (var lines = Files.lines(MOUNTS)) {
-            lines.map(line -> line.split(" ", -1)[1])
-                    .filter(mounted -> Path.of(mounted).startsWith(folder))
-                    .toList()
-                    .forEach(mounted -> run("umount", "--lazy", mounted));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    static void unmountBelow(Path folder) throws IOException {
+        Files.readAllLines(MOUNTS).stream()
+                .map(line -> line.split(" ", -1)[1])
+                .filter(mounted -> Path.of(mounted).startsWith(folder))
+                .forEach(mounted -> Tool.system("umount", "--lazy", mounted));
     }
 
     /**
@@ -108,16 +113,12 @@ public final class Disk {
 
     /** Deletes the files of {@link #takeInodes}. */
     public void freeInodes() {
-        try {
-            LocalCluster.deleteTree(mount.resolve(INODE_TAKERS));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> LocalCluster.deleteTree(mount.resolve(INODE_TAKERS)));
     }
 
     /** Unmounts it. Processes can still use files that they have open. */
     void unmount() {
-        run("umount", "--lazy", mount.toString());
+        Tool.system("umount", "--lazy", mount.toString());
     }
 
     private Tool resize(String size) {
@@ -125,46 +126,11 @@ public final class Disk {
     }
 
     private Tool remount(String option) {
-        return Tool.run(COMMAND, Map.of(), List.of("mount", "-o", "remount," + option, mount.toString()));
+        return Tool.run(Tool.SHORT, Map.of(), List.of("mount", "-o", "remount," + option, mount.toString()));
     }
 
     private long usedKib() {
-        try {
-            FileStore store = Files.getFileStore(mount);
-            return (store.getTotalSpace() - store.getUnallocatedSpace()) / 1024;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void run(String... command) {
-        Tool.run(COMMAND, Map.of(), List.of(command)).checked();
-    }
-
-    /** Runs once per process, when the result is first needed. */
-    private static final class Trial {
-
-        static final Optional<String> RESULT = attempt();
-
-        private Trial() {}
-
-        private static Optional<String> attempt() {
-            if (!Tool.installed("mount")) {
-                return Optional.of("there is no `mount` on the path");
-            }
-            try {
-                Path folder = Files.createTempDirectory("trivet-disk");
-                try {
-                    Disk trial = mount(folder);
-                    trial.fill();
-                    trial.unmount();
-                    return Optional.empty();
-                } finally {
-                    Files.delete(folder);
-                }
-            } catch (IOException | RuntimeException e) {
-                return Optional.of("no small file system can be mounted: " + e.getMessage());
-            }
-        }
+        FileStore store = Unchecked.get(() -> Files.getFileStore(mount));
+        return Unchecked.get(() -> store.getTotalSpace() - store.getUnallocatedSpace()) / 1024;
     }
 }

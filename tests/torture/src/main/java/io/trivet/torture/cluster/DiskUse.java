@@ -1,7 +1,6 @@
 package io.trivet.torture.cluster;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.FileVisitor;
 import java.nio.file.Files;
@@ -37,11 +36,7 @@ public final class DiskUse {
                 return FileVisitResult.CONTINUE; // it has changed, or was deleted
             }
         };
-        try {
-            Files.walkFileTree(folder, visitor);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.walkFileTree(folder, visitor));
         return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 }

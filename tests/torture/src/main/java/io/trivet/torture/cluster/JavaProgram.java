@@ -1,8 +1,5 @@
 package io.trivet.torture.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,14 +23,9 @@ public final class JavaProgram {
      * line.
      */
     public static List<String> like(long pid, String mainClass, List<String> arguments) {
-        try {
-            Path file = Path.of("/proc", Long.toString(pid), "cmdline");
-            List<String> words =
-                    List.of(Files.readString(file, StandardCharsets.UTF_8).split("\0", -1));
-            return command(words.get(0), words.subList(1, words.indexOf(CLASS_PATH)), mainClass, arguments);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path file = Path.of("/proc", Long.toString(pid), "cmdline");
+        List<String> words = List.of(Unchecked.get(() -> Files.readString(file)).split("\0", -1));
+        return command(words.get(0), words.subList(1, words.indexOf(CLASS_PATH)), mainClass, arguments);
     }
 
     private static List<String> command(String java, List<String> options, String mainClass, List<String> arguments) {

@@ -123,16 +123,12 @@ public final class LocalCluster implements AutoCloseable {
                 .toList();
         List<NodeProcess> founders = nodes.subList(0, count);
         for (NodeProcess node : founders) {
-            try {
-                List<String> lines = new ArrayList<>(Files.readAllLines(node.config()));
-                lines.removeIf(line -> later.stream().anyMatch(line::contains));
-                Files.write(node.config(), lines);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            List<String> lines = new ArrayList<>(Unchecked.get(() -> Files.readAllLines(node.config())));
+            lines.removeIf(line -> later.stream().anyMatch(line::contains));
+            Unchecked.run(() -> Files.write(node.config(), lines));
             node.start();
         }
-        founders.forEach(node -> Poll.until(node + " is ready", limit, () -> readyOrDead(node)));
+        founders.forEach(node -> node.await("is ready", limit, node.client()::ready));
         Poll.until("the cluster's level is raised", limit, () -> hasRaisedLevel(nodes.get(0)));
     }
 
@@ -144,10 +140,10 @@ public final class LocalCluster implements AutoCloseable {
             return reply.ok() || (reply instanceof Reply.Answered refusal && "member_exists".equals(refusal.code()));
         });
         node.start();
-        Poll.until(
-                node + " has joined",
+        node.await(
+                "has joined",
                 limit,
-                () -> readyOrDead(node)
+                () -> node.client().ready()
                         && (observer || founder.promote(node.id()).ok()));
         observers.addAndGet(observer ? 1 : 0);
     }
@@ -173,12 +169,7 @@ public final class LocalCluster implements AutoCloseable {
     public void awaitReady(Duration limit) {
         long start = System.nanoTime();
         for (NodeProcess node : nodes) {
-            Duration left = limit.minusNanos(System.nanoTime() - start);
-            try {
-                Poll.until(node + " is ready", left, () -> readyOrDead(node));
-            } catch (IllegalStateException e) {
-                throw new IllegalStateException(e.getMessage() + "; its log ends:\n" + node.logTail(), e);
-            }
+            node.await("is ready", limit.minusNanos(System.nanoTime() - start), node.client()::ready);
         }
     }
 
@@ -195,7 +186,7 @@ public final class LocalCluster implements AutoCloseable {
     public Optional<NodeProcess> leader() {
         return nodes.stream()
                 .filter(NodeProcess::responsive)
-                .flatMap(node -> node.client().cluster().stream().filter(view -> leads(node, view)))
+                .flatMap(node -> node.client().cluster().stream().filter(view -> view.isLedBy(node.id())))
                 .max(Comparator.comparingLong(ClusterView::term))
                 .map(view -> node(String.valueOf(view.leader())));
     }
@@ -246,17 +237,6 @@ public final class LocalCluster implements AutoCloseable {
         if (namespaces != null) {
             namespaces.close();
         }
-    }
-
-    private static boolean leads(NodeProcess node, ClusterView view) {
-        return node.id().equals(view.leader())
-                && view.members().stream()
-                        .anyMatch(member ->
-                                member.id().equals(node.id()) && member.role().equals("leader"));
-    }
-
-    private static boolean readyOrDead(NodeProcess node) {
-        return node.requireAlive().responsive() && node.client().ready();
     }
 
     public static void deleteTree(Path folder) throws IOException {

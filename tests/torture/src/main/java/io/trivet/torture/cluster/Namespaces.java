@@ -1,12 +1,9 @@
 package io.trivet.torture.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +24,6 @@ public final class Namespaces implements AutoCloseable {
     private static final Pattern NAME = Pattern.compile("tv(\\d+)-b?\\d+");
     private static final Path MOUNTED = Path.of("/run/netns");
     private static final Path INTERFACES = Path.of("/sys/class/net");
-    private static final Duration COMMAND = Duration.ofSeconds(20);
     private static final AtomicInteger COUNTER = new AtomicInteger();
     static final String DEVICE = "eth0";
     static final int RAFT_PORT = 7001;
@@ -50,7 +45,17 @@ public final class Namespaces implements AutoCloseable {
 
     /** Why there can be no namespaces; empty when there can. This creates one and drops packets in it. */
     static Optional<String> missing() {
-        return Trial.RESULT;
+        for (String command : List.of("ip", "nft")) {
+            if (!Tool.installed(command)) {
+                return Optional.of("there is no `" + command + "` on the path");
+            }
+        }
+        try (Namespaces trial = create(1)) {
+            trial.filter(0, List.of(Links.from(trial.host(0)) + Links.share(50)));
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of("no network namespaces with a packet filter: " + e.getMessage());
+        }
     }
 
     /** Creates namespaces for this many nodes, all connected to each other. */
@@ -121,19 +126,19 @@ public final class Namespaces implements AutoCloseable {
     public void close() {
         names.stream().filter(name -> Files.exists(MOUNTED.resolve(name))).forEach(Namespaces::removeNamespace);
         if (Files.exists(INTERFACES.resolve(bridge))) {
-            run("ip", "link", "del", bridge);
+            Tool.system("ip", "link", "del", bridge);
         }
     }
 
     private void build() {
-        run("ip", "link", "add", bridge, "type", "bridge");
-        run("ip", "addr", "add", subnet + OWN_HOST + "/24", "dev", bridge);
-        run("ip", "link", "set", bridge, "up");
+        Tool.system("ip", "link", "add", bridge, "type", "bridge");
+        Tool.system("ip", "addr", "add", subnet + OWN_HOST + "/24", "dev", bridge);
+        Tool.system("ip", "link", "set", bridge, "up");
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
-            run("ip", "netns", "add", name);
-            run("ip", "link", "add", name, "type", "veth", "peer", "name", DEVICE, "netns", name);
-            run("ip", "link", "set", name, "master", bridge, "up");
+            Tool.system("ip", "netns", "add", name);
+            Tool.system("ip", "link", "add", name, "type", "veth", "peer", "name", DEVICE, "netns", name);
+            Tool.system("ip", "link", "set", name, "master", bridge, "up");
             inside(i, "ip", "addr", "add", host(i) + "/24", "dev", DEVICE);
             inside(i, "ip", "link", "set", DEVICE, "up");
             inside(i, "ip", "link", "set", "lo", "up");
@@ -145,11 +150,7 @@ public final class Namespaces implements AutoCloseable {
     String inside(int node, String... command) {
         List<String> words = new ArrayList<>(prefix(node));
         words.addAll(List.of(command));
-        return run(words.toArray(String[]::new));
-    }
-
-    private static String run(String... command) {
-        return Tool.run(COMMAND, Map.of(), List.of(command)).checked().output();
+        return Tool.system(words.toArray(String[]::new));
     }
 
     private static String name(String kind) {
@@ -157,7 +158,10 @@ public final class Namespaces implements AutoCloseable {
     }
 
     private static String freeSubnet() {
-        List<String> used = addresses();
+        List<String> used = Unchecked.get(NetworkInterface::networkInterfaces)
+                .flatMap(NetworkInterface::inetAddresses)
+                .map(InetAddress::getHostAddress)
+                .toList();
         for (int i = 0; i < SUBNETS; i++) {
             int number = NEXT_SUBNET.getAndIncrement() % SUBNETS; // another test may be about to use those before
             String subnet = "10." + (128 + number / 256) + "." + number % 256 + ".";
@@ -168,20 +172,9 @@ public final class Namespaces implements AutoCloseable {
         throw new IllegalStateException("every private subnet from 10.128 on is in use");
     }
 
-    private static List<String> addresses() {
-        try {
-            return NetworkInterface.networkInterfaces()
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .map(InetAddress::getHostAddress)
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private static void removeLeftovers() {
-        list(MOUNTED).stream().filter(Namespaces::isLeftOver).forEach(Namespaces::removeNamespace);
-        list(INTERFACES).stream().filter(Namespaces::isLeftOver).forEach(name -> run("ip", "link", "del", name));
+        leftOver(MOUNTED).forEach(Namespaces::removeNamespace);
+        leftOver(INTERFACES).forEach(name -> Tool.system("ip", "link", "del", name));
     }
 
     private static boolean isLeftOver(String name) {
@@ -195,47 +188,18 @@ public final class Namespaces implements AutoCloseable {
      * later.
      */
     private static void removeNamespace(String name) {
-        Tool pids = Tool.run(COMMAND, Map.of(), List.of("ip", "netns", "pids", name));
+        Tool pids = Tool.run(Tool.SHORT, Map.of(), List.of("ip", "netns", "pids", name));
         pids.output()
                 .lines()
                 .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.trim())).stream())
                 .forEach(ProcessHandle::destroyForcibly);
         if (Files.exists(INTERFACES.resolve(name))) {
-            run("ip", "link", "del", name);
+            Tool.system("ip", "link", "del", name);
         }
-        run("ip", "netns", "del", name);
+        Tool.system("ip", "netns", "del", name);
     }
 
-    private static List<String> list(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(folder)) {
-            return entries.map(entry -> entry.getFileName().toString()).collect(Collectors.toList());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Runs once per process, when the result is first needed. */
-    private static final class Trial {
-
-        static final Optional<String> RESULT = attempt();
-
-        private Trial() {}
-
-        private static Optional<String> attempt() {
-            for (String command : List.of("ip", "nft")) {
-                if (!Tool.installed(command)) {
-                    return Optional.of("there is no `" + command + "` on the path");
-                }
-            }
-            try (Namespaces trial = create(1)) {
-                trial.filter(0, List.of(Links.from(trial.host(0)) + Links.share(50)));
-                return Optional.empty();
-            } catch (RuntimeException e) {
-                return Optional.of("no network namespaces with a packet filter: " + e.getMessage());
-            }
-        }
+    private static Stream<String> leftOver(Path folder) {
+        return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).filter(Namespaces::isLeftOver);
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.torture.cluster;
 
+import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,6 +155,19 @@ public final class NodeProcess {
         return this;
     }
 
+    /**
+     * Waits for something that the running node does.
+     *
+     * @throws IllegalStateException when it exits, or has not done it in time; the message has the end of its log
+     */
+    public void await(String what, Duration limit, BooleanSupplier done) {
+        try {
+            Poll.until(this + " " + what, limit, () -> requireAlive().responsive() && done.getAsBoolean());
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(e.getMessage() + "; its log ends:\n" + logTail(), e);
+        }
+    }
+
     /** Whether the process runs and is not frozen. */
     public synchronized boolean responsive() {
         return alive() && !paused;
@@ -177,11 +192,7 @@ public final class NodeProcess {
         if (alive()) {
             throw new IllegalStateException(id() + " runs");
         }
-        try {
-            LocalCluster.deleteTree(setup.dataDir());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> LocalCluster.deleteTree(setup.dataDir()));
     }
 
     /** Sends SIGTERM; does not wait. */
@@ -219,11 +230,12 @@ public final class NodeProcess {
 
     /** The standard output and standard error of all its runs so far. */
     public List<String> logLines() {
-        try {
-            return Files.exists(setup.log()) ? Files.readAllLines(setup.log()) : List.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Files.exists(setup.log()) ? Unchecked.get(() -> Files.readAllLines(setup.log())) : List.of();
+    }
+
+    /** How many lines of the log contain a text. */
+    public long logged(String text) {
+        return logLines().stream().filter(line -> line.contains(text)).count();
     }
 
     /** The last lines of the log, for error messages. */

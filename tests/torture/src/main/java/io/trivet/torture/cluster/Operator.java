@@ -95,11 +95,7 @@ public final class Operator {
 
     /** Waits for something that a running node does. */
     public static void await(NodeProcess node, String what, BooleanSupplier done) {
-        try {
-            Poll.until(node + " " + what, TIMEOUT, () -> node.requireAlive().responsive() && done.getAsBoolean());
-        } catch (IllegalStateException e) {
-            throw new IllegalStateException(e.getMessage() + "; its log ends:\n" + node.logTail(), e);
-        }
+        node.await(what, TIMEOUT, done);
     }
 
     private static void awaitExit(NodeProcess node, int code) {

@@ -1,6 +1,8 @@
 package io.trivet.torture.cluster;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Resources that each node can have for itself, if the machine permits it. So they can be broken for one node alone.
@@ -17,8 +19,14 @@ public enum Own {
     /** Threads that can be held back: {@link NodeProcess#handover}. */
     THREADS;
 
-    /** Why this machine does not permit it, in one sentence; empty when it does. This tries it for real. */
+    private static final Map<Own, Optional<String>> TRIED = new ConcurrentHashMap<>();
+
+    /** Why this machine does not permit it, in one sentence; empty when it does. This tries it for real, once per process. */
     public Optional<String> missing() {
+        return TRIED.computeIfAbsent(this, Own::attempt);
+    }
+
+    private Optional<String> attempt() {
         return switch (this) {
             case NETWORK -> Namespaces.missing();
             case DISK -> Disk.missing();

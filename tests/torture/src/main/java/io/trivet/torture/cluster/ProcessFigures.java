@@ -1,11 +1,8 @@
 package io.trivet.torture.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The kernel's figures for a process.
@@ -26,23 +23,17 @@ public record ProcessFigures(long residentKib, int threads, Duration cpu) {
 
     /** Reads {@code /proc/PID/status} and {@code /proc/PID/stat}. */
     public static ProcessFigures of(long pid) {
-        Path process = Path.of("/proc", Long.toString(pid));
-        try {
-            List<String> lines = Files.readAllLines(process.resolve("status"));
-            String stat = Files.readString(process.resolve("stat"));
-            return new ProcessFigures(number(lines, "VmRSS:"), (int) number(lines, "Threads:"), cpu(stat));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        String status = read(pid, "status");
+        return new ProcessFigures(number(status, "VmRSS:"), (int) number(status, "Threads:"), cpu(read(pid, "stat")));
     }
 
     /** How many bytes a process has had written to disks, also those that the kernel has still to write. */
     public static long writtenBytes(long pid) {
-        try {
-            return number(Files.readAllLines(Path.of("/proc", Long.toString(pid), "io")), "write_bytes:");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return number(read(pid, "io"), "write_bytes:");
+    }
+
+    private static String read(long pid, String file) {
+        return Unchecked.get(() -> Files.readString(Path.of("/proc", Long.toString(pid), file)));
     }
 
     private static Duration cpu(String stat) {
@@ -50,8 +41,8 @@ public record ProcessFigures(long residentKib, int threads, Duration cpu) {
         return TICK.multipliedBy(Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]));
     }
 
-    private static long number(List<String> lines, String label) {
-        for (String line : lines) {
+    private static long number(String text, String label) {
+        for (String line : text.lines().toList()) {
             if (line.startsWith(label)) {
                 return Long.parseLong(
                         line.substring(label.length()).replace("kB", "").trim());

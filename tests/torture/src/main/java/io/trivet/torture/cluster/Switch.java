@@ -1,7 +1,5 @@
 package io.trivet.torture.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,21 +30,13 @@ public final class Switch implements Preload {
 
     /** @param mode as the library's source explains it */
     public void on(String mode) {
-        try {
-            Path beside = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), mode);
-            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path beside = file.resolveSibling(file.getFileName() + ".new");
+        Unchecked.run(() -> Files.move(Files.writeString(beside, mode), file, StandardCopyOption.ATOMIC_MOVE));
     }
 
     /** Lets all go on that waits. */
     public void off() {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.deleteIfExists(file));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.trivet.torture.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +21,9 @@ import java.util.stream.Stream;
  */
 public record Tool(int exitCode, String output, String messages, Duration took) {
 
+    /** For a command of the operating system. */
+    static final Duration SHORT = Duration.ofSeconds(20);
+
     /** Whether a command is on the path. */
     public static boolean installed(String command) {
         return Stream.of(System.getenv("PATH").split(":", -1))
@@ -33,6 +35,11 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
         List<String> words = new ArrayList<>(List.of(command));
         words.addAll(List.of(arguments));
         return run(limit, Map.of(), words);
+    }
+
+    /** Runs a short command of the operating system, which must succeed, and returns what it prints. */
+    public static String system(String... command) {
+        return run(SHORT, Map.of(), List.of(command)).checked().output();
     }
 
     /**
@@ -55,7 +62,7 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
                 long start = System.nanoTime();
                 int exitCode = end(builder.start(), limit, command);
                 Duration took = Duration.ofNanos(System.nanoTime() - start);
-                return new Tool(exitCode, text(output), text(messages), took);
+                return new Tool(exitCode, Files.readString(output), Files.readString(messages), took);
             } finally {
                 Files.delete(output);
                 Files.delete(messages);
@@ -88,9 +95,5 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         throw new IllegalStateException(command + " has not ended within " + limit.toSeconds() + " s");
-    }
-
-    private static String text(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.UTF_8);
     }
 }

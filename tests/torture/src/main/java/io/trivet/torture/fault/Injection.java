@@ -124,10 +124,12 @@ public final class Injection {
         damagedAtLine.putIfAbsent(node, node.logLines().size());
     }
 
-    /** The lines that a node has logged since {@link #damages}. */
-    public List<String> linesSinceDamage(NodeProcess node) {
-        List<String> lines = node.logLines();
-        return lines.subList(damagedAtLine.getOrDefault(node, lines.size()), lines.size());
+    /** How many lines with a text a node has logged since {@link #damages}. */
+    public long loggedSinceDamage(NodeProcess node, String text) {
+        return node.logLines().stream()
+                .skip(damagedAtLine.getOrDefault(node, Integer.MAX_VALUE))
+                .filter(line -> line.contains(text))
+                .count();
     }
 
     /** Releases one of the nodes of {@link #take} for other faults, before this one ends. */

@@ -3,9 +3,8 @@ package io.trivet.torture.prelude;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
+import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.fault.disk.DurableData;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Saves a backup, kills all nodes, and restores it on each, as docs/backup.md says. */
@@ -33,10 +32,6 @@ public final class Restore implements Prelude {
     private static void restore(NodeProcess node, String backup) {
         Operator.trivet(List.of("restore", backup, "--config", node.config().toString(), "--move-aside"))
                 .checked();
-        try {
-            DurableData.keepAll(node.dataDir()); // nothing has recorded the command's syncs
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> DurableData.keepAll(node.dataDir())); // nothing has recorded the command's syncs
     }
 }

@@ -2,8 +2,7 @@ package io.trivet.torture.takeover;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.NodeProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.trivet.torture.cluster.Unchecked;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +40,10 @@ final class Kills {
 
         Future<?> command = threads.submit(() -> sites.takeOver(asked));
         if (waits) {
-            Poll.until("the takeover is decided", Sites.PATIENCE, () -> command.isDone() || decided());
+            Poll.until(
+                    "the takeover is decided",
+                    Sites.PATIENCE,
+                    () -> command.isDone() || sites.left().stream().anyMatch(Kills::hasDecided));
         }
         Poll.pause(Duration.ofMillis(millis));
         victims.parallelStream().forEach(NodeProcess::kill9);
@@ -50,27 +52,15 @@ final class Kills {
                 + (waits ? "the decision was seen" : "its start"));
         victims.forEach(NodeProcess::start);
         for (NodeProcess node : nodes) {
-            Poll.until(node + " answers again", Sites.PATIENCE, () -> answers(node));
+            node.await(
+                    "answers again",
+                    Sites.PATIENCE,
+                    () -> node.client().cluster().isPresent());
         }
     }
 
-    private static boolean answers(NodeProcess node) {
-        if (!node.alive()) {
-            throw new IllegalStateException(node + " ended by itself; its log ends:\n" + node.logTail());
-        }
-        return node.client().cluster().isPresent();
-    }
-
-    private boolean decided() {
-        try {
-            for (NodeProcess node : sites.left()) {
-                if (Files.readString(node.dataDir().resolve("node.json")).contains("\"takeover\"")) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static boolean hasDecided(NodeProcess node) {
+        return Unchecked.get(() -> Files.readString(node.dataDir().resolve("node.json")))
+                .contains("\"takeover\"");
     }
 }

@@ -38,9 +38,9 @@ public final class DamagedLeader {
         NodeProcess damaged = nodes.get(0);
         NodeProcess behind = nodes.get(1);
         injection.riskData(damaged);
-        long saved = snapshots(damaged);
+        long saved = damaged.logged(SAVED);
         behind.kill9();
-        injection.hold(injection.lasting(), () -> snapshots(damaged) - saved >= SNAPSHOTS);
+        injection.hold(injection.lasting(), () -> damaged.logged(SAVED) - saved >= SNAPSHOTS);
 
         boolean restarts = injection.variant().detail().equals(RESTARTED);
         if (restarts) {
@@ -76,9 +76,5 @@ public final class DamagedLeader {
 
     private static boolean leads(NodeProcess node) {
         return node.client().transferLeader(node.id()).ok();
-    }
-
-    private static long snapshots(NodeProcess node) {
-        return node.logLines().stream().filter(line -> line.contains(SAVED)).count();
     }
 }

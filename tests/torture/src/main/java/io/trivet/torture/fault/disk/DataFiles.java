@@ -2,6 +2,7 @@ package io.trivet.torture.fault.disk;
 
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -50,16 +51,12 @@ public final class DataFiles {
 
     /** The size of a file without the zeros at its end. */
     public static int usedBytes(Path file) {
-        try {
-            byte[] bytes = Files.readAllBytes(file);
-            int used = bytes.length;
-            while (used > 0 && bytes[used - 1] == 0) {
-                used--;
-            }
-            return used;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        byte[] bytes = Unchecked.get(() -> Files.readAllBytes(file));
+        int used = bytes.length;
+        while (used > 0 && bytes[used - 1] == 0) {
+            used--;
         }
+        return used;
     }
 
     /** Flips a bit as a disk does: the file keeps its inode and its time. */
@@ -90,30 +87,17 @@ public final class DataFiles {
     /** Puts that copy in the place of the data directory. The node must not run. */
     public static void putBack(NodeProcess node) {
         node.destroyData();
-        try {
-            Files.move(copy(node), node.dataDir());
-            DurableData.keepAll(node.dataDir());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> DurableData.keepAll(Files.move(copy(node), node.dataDir())));
     }
 
     /** Deletes what a node that does not run knows of the others' progress. A power failure may do that too. */
     public static void loseMarks(NodeProcess node) {
-        try {
-            Files.deleteIfExists(node.dataDir().resolve("raft/meta/marks"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.deleteIfExists(node.dataDir().resolve("raft/meta/marks")));
     }
 
     /** Deletes the log, the vote and the snapshots of a node that does not run. */
     static void loseRaft(NodeProcess node) {
-        try {
-            LocalCluster.deleteTree(node.dataDir().resolve("raft"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> LocalCluster.deleteTree(node.dataDir().resolve("raft")));
     }
 
     private static Path copy(NodeProcess node) {

@@ -12,10 +12,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,7 +34,6 @@ import java.util.Optional;
  */
 public final class DurableData implements Preload {
     private static final NativeLibrary LIBRARY = new NativeLibrary("powerloss");
-    private static final Duration COMMAND = Duration.ofSeconds(10);
 
     /** Why a power loss cannot be simulated here, in one sentence; empty when it can. */
     public static Optional<String> missing() {
@@ -86,10 +83,7 @@ public final class DurableData implements Preload {
 
     /** The library's name for a file or folder: the inode, and the time of birth in seconds. */
     private static String key(Path path) {
-        return Tool.run(COMMAND, Map.of(), List.of("stat", "--format=%i-%.9W", path.toString()))
-                .checked()
-                .output()
-                .trim();
+        return Tool.system("stat", "--format=%i-%.9W", path.toString()).trim();
     }
 
     private record Notes(Path folder) {

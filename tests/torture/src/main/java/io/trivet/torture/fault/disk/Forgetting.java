@@ -64,7 +64,8 @@ public final class Forgetting {
             Poll.until(
                     forgetful + " has met " + keeper,
                     PATIENCE,
-                    () -> hasNoticed(injection, forgetful) || forgetful.client().ready());
+                    () -> injection.loggedSinceDamage(forgetful, "repairs itself") > 0
+                            || forgetful.client().ready());
             keeper.kill9();
         } else {
             keeper.kill9();
@@ -83,11 +84,6 @@ public final class Forgetting {
 
     /** A node names the missing voter only when it has the report of the other one. */
     private static boolean waitsFor(NodeProcess voter, Injection injection, NodeProcess node) {
-        String text = "waits for the voters at [" + voter.raft() + "]";
-        return injection.linesSinceDamage(node).stream().anyMatch(line -> line.contains(text));
-    }
-
-    private static boolean hasNoticed(Injection injection, NodeProcess node) {
-        return injection.linesSinceDamage(node).stream().anyMatch(line -> line.contains("repairs itself"));
+        return injection.loggedSinceDamage(node, "waits for the voters at [" + voter.raft() + "]") > 0;
     }
 }

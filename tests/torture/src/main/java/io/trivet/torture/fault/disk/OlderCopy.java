@@ -6,13 +6,12 @@ import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.Injection;
 import io.trivet.torture.fault.Target;
 import io.trivet.torture.fault.Variant;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -77,24 +76,16 @@ public final class OlderCopy {
 
     /** Starts a node with another HTTP port, and returns its configuration from before. */
     private static String startAt(NodeProcess node, int port) {
-        try {
-            String usual = Files.readString(node.config());
-            configure(
-                    node,
-                    usual.replace(node.http().getAuthority() + '"', node.http().getHost() + ":" + port + '"'));
-            node.start();
-            return usual;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        String usual = Unchecked.get(() -> Files.readString(node.config()));
+        configure(
+                node,
+                usual.replace(node.http().getAuthority() + '"', node.http().getHost() + ":" + port + '"'));
+        node.start();
+        return usual;
     }
 
     private static void configure(NodeProcess node, String text) {
-        try {
-            Files.writeString(node.config(), text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.writeString(node.config(), text));
     }
 
     private static void write(KvClient client, String value) {

@@ -53,7 +53,7 @@ final class Supervisor {
             supervisor.awaitSound();
         }
         for (NodeProcess node : nodes) {
-            injection.note(node + (supervisor.count(node, DONE) > 0 ? DONE : " has logged no repair"));
+            injection.note(node + (injection.loggedSinceDamage(node, DONE) > 0 ? DONE : " has logged no repair"));
         }
     }
 
@@ -79,20 +79,15 @@ final class Supervisor {
             throw new IllegalStateException("a restart does not help");
         }
         injection.bringBack(node, STORAGE_FAILED);
-        long begun = count(node, BEGUN);
+        long begun = injection.loggedSinceDamage(node, BEGUN);
         if (kills > 0 && begun > seen.getOrDefault(node, 0L)) {
             kills--;
             seen.put(node, begun);
             Poll.pause(Duration.ofMillis(injection.random().nextInt(LONGEST_LIFE_MILLIS)));
-            injection.note(count(node, DONE) == 0 ? "killed in its repair" : "killed after its repair");
+            injection.note(
+                    injection.loggedSinceDamage(node, DONE) == 0 ? "killed in its repair" : "killed after its repair");
             node.kill9();
             node.start();
         }
-    }
-
-    private long count(NodeProcess node, String text) {
-        return injection.linesSinceDamage(node).stream()
-                .filter(line -> line.contains(text))
-                .count();
     }
 }

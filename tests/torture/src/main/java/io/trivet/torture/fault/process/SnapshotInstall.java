@@ -36,21 +36,17 @@ public final class SnapshotInstall {
         NodeProcess node = injection.take().get(0);
         List<NodeProcess> others = injection.cluster().others(node);
         long before = saved(others);
-        long loaded = count(node, LOADED);
+        long loaded = node.logged(LOADED);
         node.kill9();
         injection.hold(injection.lasting(), () -> saved(others) - before >= SNAPSHOTS);
         injection.note("the others took at least " + (saved(others) - before) + " snapshots each");
         injection.bringBack(node, Injection.KILLED);
         injection.hold(READY, () -> node.client().ready());
-        injection.note(count(node, LOADED) > loaded ? "one was installed" : "the log sufficed so far");
+        injection.note(node.logged(LOADED) > loaded ? "one was installed" : "the log sufficed so far");
     }
 
     /** The smallest number of snapshots that one of these nodes has taken. */
     private static long saved(List<NodeProcess> nodes) {
-        return nodes.stream().mapToLong(node -> count(node, SAVED)).min().orElse(0);
-    }
-
-    private static long count(NodeProcess node, String line) {
-        return node.logLines().stream().filter(text -> text.contains(line)).count();
+        return nodes.stream().mapToLong(node -> node.logged(SAVED)).min().orElse(0);
     }
 }
