@@ -1,8 +1,6 @@
 package io.trivet.torture;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.torture.history.HistoryChecker;
 import io.trivet.torture.history.HistoryFile;
 import io.trivet.torture.history.Operation;
@@ -35,8 +33,8 @@ final class CheckCommand implements ToolCommand {
     public int run(PrintStream out) throws IOException {
         try {
             Verdict verdict = Verdict.of(HistoryFile.read(file));
-            out.println(json ? verdict.json() : verdict.text());
-            return verdict.violations().isEmpty() ? CORRECT : VIOLATION;
+            out.println(json ? new ObjectMapper().writeValueAsString(verdict) : verdict.text());
+            return verdict.correct() ? CORRECT : VIOLATION;
         } catch (IOException | IllegalStateException e) {
             throw new IOException("cannot check " + file + ": " + reason(e), e);
         }
@@ -50,33 +48,23 @@ final class CheckCommand implements ToolCommand {
         return reason == null ? "it cannot be read" : reason;
     }
 
-    private record Verdict(int operations, long keys, double seconds, List<String> violations) {
+    /** Its components are the fields of the JSON output. */
+    record Verdict(boolean correct, int operations, long keys, double seconds, List<String> violations) {
 
         static Verdict of(List<Operation> history) {
             long start = System.nanoTime();
             List<String> violations = HistoryChecker.check(history);
             double seconds = (System.nanoTime() - start) / NANOS_PER_SECOND;
             long keys = history.stream().map(Operation::key).distinct().count();
-            return new Verdict(history.size(), keys, seconds, violations);
+            return new Verdict(violations.isEmpty(), history.size(), keys, seconds, violations);
         }
 
         String text() {
             List<String> lines = new ArrayList<>(violations);
-            String found = violations.isEmpty() ? "no violation" : violations.size() + " violations";
+            String found = correct ? "no violation" : violations.size() + " violations";
             lines.add(String.format(
                     Locale.ROOT, "checked %,d operations of %,d keys in %.1f s: %s", operations, keys, seconds, found));
             return String.join(System.lineSeparator(), lines);
-        }
-
-        String json() throws JsonProcessingException {
-            ObjectMapper mapper = new ObjectMapper();
-            ObjectNode verdict = mapper.createObjectNode();
-            verdict.put("correct", violations.isEmpty());
-            verdict.put("operations", operations);
-            verdict.put("keys", keys);
-            verdict.put("seconds", seconds);
-            violations.forEach(verdict.putArray("violations")::add);
-            return mapper.writeValueAsString(verdict);
         }
     }
 }

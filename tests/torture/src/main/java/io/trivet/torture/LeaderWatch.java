@@ -30,7 +30,6 @@ final class LeaderWatch implements AutoCloseable {
 
     private final Map<String, LeaderSpan> current = new HashMap<>();
     private final List<LeaderSpan> ended = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closed;
 
     LeaderWatch(LocalCluster cluster) {
@@ -38,7 +37,6 @@ final class LeaderWatch implements AutoCloseable {
             Thread thread = new Thread(() -> watch(node), "leader-watch-" + node);
             thread.setDaemon(true);
             thread.start();
-            threads.add(thread);
         }
     }
 

@@ -17,25 +17,21 @@ import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Node;
 import io.trivet.torture.multikey.Session;
 import io.trivet.torture.watch.Watcher;
+import io.trivet.torture.workload.Futures;
 import io.trivet.torture.workload.RecordingClient;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The clients of a run, each on its own thread. */
@@ -43,8 +39,6 @@ final class Load implements AutoCloseable {
 
     /** Longer than the longest timeout of a step plus the time that a client waits after it. */
     private static final Duration TOKEN_LIMIT = Duration.ofSeconds(20);
-
-    private static final long LAST_CALL_SECONDS = 20;
 
     private static final int FIRST_PROBE = 1000;
     private static final int FIRST_READER = 2000;
@@ -80,7 +74,7 @@ final class Load implements AutoCloseable {
     private final List<LockClient> locking = new ArrayList<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final LongAdder etcdResponses = new LongAdder();
-    private final List<KvClient> nodes;
+    private final List<Node> nodes;
     private final Compactor compactor;
     private volatile boolean paused;
     private volatile boolean slowed;
@@ -90,9 +84,10 @@ final class Load implements AutoCloseable {
     private Load(LocalCluster cluster, String token, Torture options, History history) {
         HttpClient http = KvClient.httpClient(httpThreads);
         nodes = cluster.nodes().stream()
-                .map(node -> new KvClient(http, node.http(), GRACE).with(token))
+                .map(node -> new Node(node.id(), new KvClient(http, node.http(), GRACE).with(token)))
                 .toList();
-        compactor = new Compactor(nodes, watchers, history, options.random(COMPACTOR));
+        compactor =
+                new Compactor(nodes.stream().map(Node::client).toList(), watchers, history, options.random(COMPACTOR));
     }
 
     /**
@@ -105,40 +100,33 @@ final class Load implements AutoCloseable {
 
         String token = options.tokens ? token(nodes.get(0)) : "";
         Load load = new Load(cluster, token, options, history);
-        List<KvClient> clients = load.nodes;
+        List<Node> named = load.nodes;
         for (int i = 0; i < options.clients; i++) {
             // Every other client: so each API sees what the other has written.
             boolean speaksEtcd = options.etcd && i % 2 == 1;
-            load.run(
-                    new Steps(i, nodes.size(), options.random(i)),
-                    load.recorders(i, nodes, speaksEtcd, history),
-                    load::awaitTurn);
+            List<RecordingClient> recorders = load.recorders(i, speaksEtcd, history);
+            load.run(new TortureClient(new Steps(i, nodes.size(), options.random(i)), recorders, load::awaitTurn));
         }
         for (int i = 0; i < nodes.size(); i++) {
-            load.run(Probes.writes(i), load.recorders(FIRST_PROBE + i, nodes, false, history), load::awaitTurn);
-            load.run(
-                    Probes.reads(i, nodes.size()),
-                    load.recorders(FIRST_READER + i, nodes, false, history),
-                    load::awaitTurnToRead);
-        }
-        List<Node> named = new ArrayList<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            named.add(new Node(nodes.get(i).id(), clients.get(i)));
+            List<RecordingClient> writers = load.recorders(FIRST_PROBE + i, false, history);
+            List<RecordingClient> readers = load.recorders(FIRST_READER + i, false, history);
+            load.run(new TortureClient(Probes.writes(i), writers, load::awaitTurn));
+            load.run(new TortureClient(Probes.reads(i, nodes.size()), readers, load::awaitTurnToRead));
         }
         for (int i = FIRST_MULTI_KEY; i < FIRST_MULTI_KEY + MULTI_KEY_CLIENTS; i++) {
-            load.clients.add(load.threads.submit(
-                    new MultiKeyClient(i, named, options.random(i), load.multiKeyCalls, history, load::awaitTurn)));
+            Session session = new Session(i, named, load.multiKeyCalls, history);
+            load.run(new MultiKeyClient(session, nodes.size(), options.random(i), load::awaitTurn));
         }
         for (int i = FIRST_EXPIRING; i < FIRST_EXPIRING + EXPIRING_CLIENTS; i++) {
             Session session = new Session(i, named, load.multiKeyCalls, history);
             load.expiring.add(new ExpiringClient(session, nodes.size(), options.random(i), load::awaitTurn));
         }
-        load.expiring.forEach(client -> load.clients.add(load.threads.submit(client)));
+        load.expiring.forEach(load::run);
         for (int i = FIRST_LOCK_CLIENT; i < FIRST_LOCK_CLIENT + LOCK_CLIENTS; i++) {
             Session session = new Session(i, named, load.multiKeyCalls, history);
             load.locking.add(new LockClient(session, nodes.size(), options.random(i), load::awaitTurn));
         }
-        load.locking.forEach(client -> load.clients.add(load.threads.submit(client)));
+        load.locking.forEach(load::run);
         List<URI> addresses = nodes.stream().map(NodeProcess::http).toList();
         for (int i = 0; i <= nodes.size(); i++) {
             List<String> watched = i < nodes.size() ? List.of() : SOME_PREFIXES;
@@ -147,7 +135,7 @@ final class Load implements AutoCloseable {
         }
         load.watchers.forEach(watcher -> load.watching.add(load.threads.submit(watcher)));
         if (options.everything) {
-            load.clients.add(load.threads.submit(() -> load.compactor.run(load::awaitTurn)));
+            load.run(() -> load.compactor.run(load::awaitTurn));
         }
         return load;
     }
@@ -228,18 +216,18 @@ final class Load implements AutoCloseable {
         return List.copyOf(multiKeyCalls);
     }
 
-    private List<RecordingClient> recorders(int process, List<NodeProcess> named, boolean speaksEtcd, History history) {
+    private List<RecordingClient> recorders(int process, boolean speaksEtcd, History history) {
         List<RecordingClient> recorders = new ArrayList<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            KvClient client = nodes.get(i);
+        for (Node node : nodes) {
+            KvClient client = node.client();
             RecordCalls records = speaksEtcd ? client.byEtcdsApi(etcdResponses::increment) : client;
-            recorders.add(new RecordingClient(process, named.get(i).id(), client, records, history));
+            recorders.add(new RecordingClient(process, node.name(), client, records, history));
         }
         return recorders;
     }
 
-    private void run(Iterator<Step> steps, List<RecordingClient> recorders, BooleanSupplier stops) {
-        clients.add(threads.submit(new TortureClient(steps, recorders, stops)));
+    private void run(Runnable client) {
+        clients.add(threads.submit(client));
     }
 
     /**
@@ -247,9 +235,9 @@ final class Load implements AutoCloseable {
      *
      * @throws IllegalStateException when a client has failed, or does not finish
      */
-    void stop() throws InterruptedException {
+    void stop() {
         stopped = true;
-        await(clients);
+        Futures.awaitStopped(clients);
         written = true;
     }
 
@@ -258,21 +246,9 @@ final class Load implements AutoCloseable {
      *
      * @throws IllegalStateException when one has failed, or does not finish
      */
-    List<Watcher> watchers() throws InterruptedException {
-        await(watching);
+    List<Watcher> watchers() {
+        Futures.awaitStopped(watching);
         return watchers;
-    }
-
-    private static void await(List<Future<?>> clients) throws InterruptedException {
-        for (Future<?> client : clients) {
-            try {
-                client.get(LAST_CALL_SECONDS, TimeUnit.SECONDS);
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("a client failed: " + e.getCause(), e);
-            } catch (TimeoutException e) {
-                throw new IllegalStateException("a call of a client has not ended in " + LAST_CALL_SECONDS + " s", e);
-            }
-        }
     }
 
     @Override

@@ -16,23 +16,30 @@ record Step(Kind kind, String key, int node, String value, Duration timeout) {
 
     /** The calls of the API that a client makes. */
     public enum Kind {
-        PUT,
+        PUT(26),
         /** A put that creates. */
-        CREATE,
+        CREATE(4),
         /** A put that replaces the record that this client last saw. */
-        COMPARE_AND_SET,
-        DELETE,
+        COMPARE_AND_SET(16),
+        DELETE(5),
         /** A delete of the record that this client last saw. */
-        COMPARE_AND_DELETE,
-        GET,
-        HEAD,
+        COMPARE_AND_DELETE(3),
+        GET(22),
+        HEAD(4),
         /** A local read that must be at least as new as everything that this client has seen. */
-        GET_AT_LEAST,
+        GET_AT_LEAST(6),
         /** A read at a revision that this client has seen before. */
-        GET_PAST,
+        GET_PAST(4),
         /** {@code POST /set}. */
-        SET_MESSAGE,
+        SET_MESSAGE(5),
         /** {@code GET /get}. */
-        GET_MESSAGE
+        GET_MESSAGE(5);
+
+        /** Of 100 steps. */
+        final int share;
+
+        Kind(int share) {
+            this.share = share;
+        }
     }
 }

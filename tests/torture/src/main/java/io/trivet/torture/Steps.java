@@ -3,10 +3,11 @@ package io.trivet.torture;
 import io.trivet.torture.Step.Kind;
 import io.trivet.torture.workload.Values;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
-import java.util.NavigableMap;
+import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The endless sequence of steps of one client. It depends only on what is drawn. */
 final class Steps implements Iterator<Step> {
@@ -16,8 +17,10 @@ final class Steps implements Iterator<Step> {
     private static final int SHORTEST_MILLIS = 300;
     private static final int LONGEST_MILLIS = 3_000;
 
-    /** Kinds by the end of their share of 100. */
-    private static final NavigableMap<Integer, Kind> SHARES = shares();
+    /** Each kind as often as its share says. */
+    private static final List<Kind> KINDS = Stream.of(Kind.values())
+            .flatMap(kind -> Collections.nCopies(kind.share, kind).stream())
+            .toList();
 
     private final int client;
     private final int nodes;
@@ -31,23 +34,6 @@ final class Steps implements Iterator<Step> {
         this.random = random;
     }
 
-    private static NavigableMap<Integer, Kind> shares() {
-        NavigableMap<Integer, Kind> shares = new TreeMap<>();
-        int end = 0;
-        shares.put(end += 26, Kind.PUT);
-        shares.put(end += 4, Kind.CREATE);
-        shares.put(end += 16, Kind.COMPARE_AND_SET);
-        shares.put(end += 5, Kind.DELETE);
-        shares.put(end += 3, Kind.COMPARE_AND_DELETE);
-        shares.put(end += 22, Kind.GET);
-        shares.put(end += 4, Kind.HEAD);
-        shares.put(end += 6, Kind.GET_AT_LEAST);
-        shares.put(end += 4, Kind.GET_PAST);
-        shares.put(end += 5, Kind.SET_MESSAGE);
-        shares.put(end + 5, Kind.GET_MESSAGE);
-        return shares;
-    }
-
     @Override
     public boolean hasNext() {
         return true;
@@ -55,7 +41,7 @@ final class Steps implements Iterator<Step> {
 
     @Override
     public Step next() {
-        Kind kind = SHARES.higherEntry(random.nextInt(SHARES.lastKey())).getValue();
+        Kind kind = KINDS.get(random.nextInt(KINDS.size()));
         String key = random.nextBoolean() ? "hot/" + random.nextInt(HOT_KEYS) : "cold/" + random.nextInt(COLD_KEYS);
         int node = random.nextInt(nodes);
         Duration timeout = Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS + 1));

@@ -152,7 +152,7 @@ public final class Torture implements ToolCommand {
     }
 
     @Override
-    public int run(PrintStream out) throws IOException, InterruptedException {
+    public int run(PrintStream out) throws IOException {
         return new TortureRun(this, out).run().holds() ? CORRECT : VIOLATION;
     }
 

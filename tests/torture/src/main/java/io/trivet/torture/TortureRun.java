@@ -92,7 +92,7 @@ final class TortureRun {
      *
      * @throws IllegalStateException when the cluster could not be started, or a fault could not be caused
      */
-    TortureResult run() throws IOException, InterruptedException {
+    TortureResult run() throws IOException {
         Files.createDirectories(options.report());
         out.println(options.command());
         FaultChoice faults = choice();
@@ -157,8 +157,7 @@ final class TortureRun {
         return more == null ? spec : spec.withJavaOptions(more);
     }
 
-    private TortureResult torture(LocalCluster cluster, FaultPlan plan, Map<String, String> notRun)
-            throws IOException, InterruptedException {
+    private TortureResult torture(LocalCluster cluster, FaultPlan plan, Map<String, String> notRun) throws IOException {
         try (LeaderWatch leaders = new LeaderWatch(cluster);
                 Load load = Load.start(cluster, options, history)) {
             long start = System.nanoTime();
@@ -225,7 +224,7 @@ final class TortureRun {
 
     /** Returns when the clients stopped. */
     private long strikeAndCheck(LocalCluster cluster, Load load, FaultRunner faults, LeaderWatch leaders)
-            throws IOException, InterruptedException {
+            throws IOException {
         Usage before = Usage.of(cluster, load, history.operations());
         long start = System.nanoTime();
         Duration left = options.length;

@@ -10,10 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -112,32 +109,30 @@ public final class KvClient implements RecordCalls {
     /** {@code GET /v1/kv/key}. */
     @Override
     public CompletableFuture<Reply> getAsync(String key, ReadOptions options) {
-        return send(read(key, options).GET());
+        return send(read(path(key), options).GET());
     }
 
     /** {@code HEAD /v1/kv/key}. */
     public CompletableFuture<Reply> headAsync(String key, ReadOptions options) {
-        return send(read(key, options).method("HEAD", BodyPublishers.noBody()));
+        return send(read(path(key), options).method("HEAD", BodyPublishers.noBody()));
     }
 
     /** {@code GET /v1/kv?prefix=}: the first page of a list. */
     public CompletableFuture<Reply> listAsync(String prefix, int limit, ReadOptions options) {
-        List<String> query = new ArrayList<>(List.of("prefix=" + KeyPath.encode(prefix), "limit=" + limit));
-        return send(read("/v1/kv", query, options).GET());
+        return send(read(range(prefix) + "&limit=" + limit, options).GET());
     }
 
     /** {@code GET /v1/kv?prefix=} as NDJSON: a whole list, with a record on each line. */
     public CompletableFuture<Reply> streamAsync(String prefix, ReadOptions options) {
-        List<String> query = new ArrayList<>(List.of("prefix=" + KeyPath.encode(prefix)));
-        return send(read("/v1/kv", query, options)
+        return send(read(range(prefix), options)
                 .header("Accept", "application/x-ndjson")
                 .GET());
     }
 
     /** {@code GET /v1/kv?cursor=}: the next page of a list. */
     public CompletableFuture<Reply> nextPageAsync(String cursor, int limit, Duration timeout) {
-        List<String> query = new ArrayList<>(List.of("cursor=" + KeyPath.encode(cursor), "limit=" + limit));
-        return send(request("/v1/kv", query, timeout).GET());
+        return send(timed("/v1/kv?cursor=" + KeyPath.encode(cursor) + "&limit=" + limit, timeout)
+                .GET());
     }
 
     private static HttpRequest.Builder once(HttpRequest.Builder request, String idempotencyKey) {
@@ -146,15 +141,14 @@ public final class KvClient implements RecordCalls {
 
     /** {@code POST /v1/kv/prefix}: puts a value at a new key. */
     public CompletableFuture<Reply> appendAsync(String prefix, String value, String idempotencyKey, Duration timeout) {
-        return send(once(keyRequest(prefix, new ArrayList<>(), timeout), idempotencyKey)
-                .POST(BodyPublishers.ofString(value)));
+        return send(once(timed(path(prefix), timeout), idempotencyKey).POST(BodyPublishers.ofString(value)));
     }
 
     /** {@code DELETE /v1/kv?prefix=}: deletes the first records of a prefix. */
     public CompletableFuture<Reply> deleteRangeAsync(
             String prefix, int limit, String idempotencyKey, Duration timeout) {
-        List<String> query = new ArrayList<>(List.of("prefix=" + KeyPath.encode(prefix), "limit=" + limit));
-        return send(once(request("/v1/kv", query, timeout), idempotencyKey).DELETE());
+        return send(once(timed(range(prefix) + "&limit=" + limit, timeout), idempotencyKey)
+                .DELETE());
     }
 
     /** {@code POST /v1/txn} with this body. */
@@ -178,8 +172,7 @@ public final class KvClient implements RecordCalls {
     }
 
     private HttpRequest.Builder lock(String key, long token, String idempotencyKey, Duration timeout) {
-        List<String> query = new ArrayList<>(List.of("token=" + token));
-        return once(request("/v1/locks/" + KeyPath.encode(key), query, timeout), idempotencyKey);
+        return once(timed("/v1/locks/" + KeyPath.encode(key) + "?token=" + token, timeout), idempotencyKey);
     }
 
     /** {@code POST} of a JSON body. */
@@ -187,18 +180,10 @@ public final class KvClient implements RecordCalls {
         return send(once(post(path + "?timeout=" + timeout.toMillis() + "ms", body, timeout), idempotencyKey));
     }
 
-    private HttpRequest.Builder read(String key, ReadOptions options) {
-        return read("/v1/kv/" + KeyPath.encode(key), new ArrayList<>(), options);
-    }
-
-    private HttpRequest.Builder read(String path, List<String> query, ReadOptions options) {
-        if (options.stale()) {
-            query.add("consistency=stale");
-        }
-        if (options.revision() > 0) {
-            query.add("revision=" + options.revision());
-        }
-        HttpRequest.Builder request = request(path, query, options.timeout());
+    private HttpRequest.Builder read(String path, ReadOptions options) {
+        String local = options.stale() ? withQuery(path, "consistency=stale") : path;
+        String past = options.revision() > 0 ? withQuery(local, "revision=" + options.revision()) : local;
+        HttpRequest.Builder request = timed(past, options.timeout());
         if (options.minRevision() > 0) {
             request.header("Kv-Min-Revision", Long.toString(options.minRevision()));
         }
@@ -303,7 +288,7 @@ public final class KvClient implements RecordCalls {
 
     /** {@code DELETE /v1/cluster/members/{id}}. */
     public Reply remove(String id) {
-        return send(request("/v1/cluster/members/" + id, null).DELETE()).join();
+        return call("DELETE", "/v1/cluster/members/" + id);
     }
 
     private Reply observe(String id, boolean observes) {
@@ -353,7 +338,7 @@ public final class KvClient implements RecordCalls {
     }
 
     private HttpRequest.Builder conditional(String key, WriteOptions options) {
-        HttpRequest.Builder request = keyRequest(key, new ArrayList<>(), options.timeout());
+        HttpRequest.Builder request = timed(path(key), options.timeout());
         if (options.condition() == WriteOptions.ABSENT) {
             request.header("If-None-Match", "*");
         } else if (options.condition() > 0) {
@@ -363,24 +348,28 @@ public final class KvClient implements RecordCalls {
         return request;
     }
 
-    private HttpRequest.Builder keyRequest(String key, List<String> query, @Nullable Duration timeout) {
-        return request("/v1/kv/" + KeyPath.encode(key), query, timeout);
+    private static String path(String key) {
+        return "/v1/kv/" + KeyPath.encode(key);
     }
 
-    private HttpRequest.Builder request(String path, List<String> query, @Nullable Duration timeout) {
-        if (timeout != null) {
-            query.add("timeout=" + timeout.toMillis() + "ms");
-        }
-        String suffix = query.isEmpty() ? "" : "?" + String.join("&", query);
-        return request(path + suffix, timeout);
+    private static String range(String prefix) {
+        return "/v1/kv?prefix=" + KeyPath.encode(prefix);
+    }
+
+    private static String withQuery(String path, String parameter) {
+        return path + (path.contains("?") ? "&" : "?") + parameter;
+    }
+
+    /** A request that tells the server its timeout, if it has one. */
+    private HttpRequest.Builder timed(String path, @Nullable Duration timeout) {
+        return request(timeout == null ? path : withQuery(path, "timeout=" + timeout.toMillis() + "ms"), timeout);
     }
 
     private HttpRequest.Builder post(String path, Object body, @Nullable Duration timeout) {
         try {
-            String json = new String(Answers.json(body), StandardCharsets.UTF_8);
             return request(path, timeout)
                     .header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofString(json));
+                    .POST(BodyPublishers.ofByteArray(Answers.json(body)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

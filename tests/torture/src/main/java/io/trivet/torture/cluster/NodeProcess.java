@@ -252,12 +252,7 @@ public final class NodeProcess {
     }
 
     private static boolean exited(Process target, Duration limit) {
-        try {
-            return target.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for a process", e);
-        }
+        return Unchecked.get(() -> target.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.trivet.torture.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -20,16 +18,9 @@ public enum Signal {
      * @throws IllegalStateException when it cannot be sent
      */
     public void send(long pid) {
-        try {
-            Process kill = new ProcessBuilder("kill", "-" + name(), Long.toString(pid)).start();
-            if (!kill.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS) || kill.exitValue() != 0) {
-                throw new IllegalStateException("kill -" + name() + " " + pid + " failed");
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while sending a signal", e);
+        Process kill = Unchecked.get(new ProcessBuilder("kill", "-" + name(), Long.toString(pid))::start);
+        if (!Unchecked.get(() -> kill.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) || kill.exitValue() != 0) {
+            throw new IllegalStateException("kill -" + name() + " " + pid + " failed");
         }
     }
 }

@@ -3,17 +3,20 @@ package io.trivet.torture.cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Work on files whose failure no caller can mend. It throws {@link UncheckedIOException}. */
+/**
+ * Runs work whose failure no caller can mend. An I/O error becomes an {@link UncheckedIOException}. An interrupt becomes an
+ * {@link IllegalStateException}, and the thread stays interrupted.
+ */
 public final class Unchecked {
 
     /** Work that has a result. */
     public interface Query<T> {
-        T get() throws IOException;
+        T get() throws IOException, InterruptedException;
     }
 
     /** Work that has none. */
     public interface Action {
-        void run() throws IOException;
+        void run() throws IOException, InterruptedException;
     }
 
     private Unchecked() {}
@@ -23,14 +26,16 @@ public final class Unchecked {
             return query.get();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting", e);
         }
     }
 
     public static void run(Action action) {
-        try {
+        get(() -> {
             action.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return true;
+        });
     }
 }

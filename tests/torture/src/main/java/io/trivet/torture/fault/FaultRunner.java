@@ -5,6 +5,7 @@ import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Switch;
+import io.trivet.torture.cluster.Unchecked;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,14 +183,9 @@ public final class FaultRunner implements AutoCloseable {
     }
 
     private void join(Thread thread, Duration limit) {
-        try {
-            thread.join(limit.toMillis());
-            if (thread.isAlive()) {
-                problems.add(thread.getName() + " has not ended within " + limit.toSeconds() + " s");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for the faults", e);
+        Unchecked.run(() -> thread.join(limit.toMillis()));
+        if (thread.isAlive()) {
+            problems.add(thread.getName() + " has not ended within " + limit.toSeconds() + " s");
         }
     }
 

@@ -3,6 +3,7 @@ package io.trivet.torture.fault;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Unchecked;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,12 +159,7 @@ public final class Injection {
 
     /** Waits for some time, or until the run ends. */
     public void hold(Duration time) {
-        try {
-            boolean unused = stop.await(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted during a fault", e);
-        }
+        boolean unused = Unchecked.get(() -> stop.await(time.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /**

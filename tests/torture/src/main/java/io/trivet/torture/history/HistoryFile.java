@@ -2,8 +2,11 @@ package io.trivet.torture.history;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.Operation.Outcome;
@@ -19,12 +22,17 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Histories as files with one JSON object on each line, as described in docs/torture.md. */
 public final class HistoryFile {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+            .build();
     private static final ObjectReader TREE = JSON.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     /** A line is not an operation, which the message names; or the file is not text. */
@@ -70,47 +78,9 @@ public final class HistoryFile {
     }
 
     private static ObjectNode encode(Operation operation) {
-        ObjectNode line = JSON.createObjectNode();
-        line.put("process", operation.process());
-        if (!operation.node().isEmpty()) {
-            line.put("node", operation.node());
-        }
-        line.put("key", operation.key());
-        line.put("op", lower(operation.op()));
-        put(line, "value", operation.value());
-        put(line, "from", operation.from());
-        put(line, "to", operation.to());
-        put(line, "found", operation.found());
-        put(line, "succeeded", operation.succeeded());
-        put(line, "revision", operation.revision());
-        put(line, "store_revision", operation.storeRevision());
-        put(line, "at_revision", operation.atRevision());
-        put(line, "min_revision", operation.minRevision());
-        put(line, "stale", operation.stale() ? true : null);
-        line.put("outcome", lower(operation.outcome()));
-        line.put("start", operation.start());
-        if (operation.end() != Operation.NEVER) {
-            line.put("end", operation.end());
-        }
-        return line;
-    }
-
-    private static void put(ObjectNode line, String field, @Nullable String value) {
-        if (value != null) {
-            line.put(field, value);
-        }
-    }
-
-    private static void put(ObjectNode line, String field, @Nullable Boolean value) {
-        if (value != null) {
-            line.put(field, value);
-        }
-    }
-
-    private static void put(ObjectNode line, String field, long value) {
-        if (value != 0) {
-            line.put(field, value);
-        }
+        ObjectNode line = JSON.valueToTree(operation);
+        line.put("op", lower(operation.op())).put("outcome", lower(operation.outcome()));
+        return operation.end() == Operation.NEVER ? line.without("end") : line;
     }
 
     private static String lower(Enum<?> value) {
@@ -191,40 +161,38 @@ public final class HistoryFile {
         }
 
         private @Nullable String text(String field) throws FormatException {
-            JsonNode value = tree.get(field);
-            if (value == null || value.isNull()) {
-                return null;
-            } else if (!value.isValueNode()) {
-                throw wrong("\"" + field + "\" is not a string");
-            }
-            return value.asText();
+            return get(field, JsonNode::isValueNode, "is not a string")
+                    .map(JsonNode::asText)
+                    .orElse(null);
         }
 
         private @Nullable Boolean flag(String field) throws FormatException {
-            JsonNode value = tree.get(field);
-            if (value == null || value.isNull()) {
-                return null;
-            } else if (!value.isBoolean()) {
-                throw wrong("\"" + field + "\" is neither true nor false");
-            }
-            return value.booleanValue();
+            return get(field, JsonNode::isBoolean, "is neither true nor false")
+                    .map(JsonNode::booleanValue)
+                    .orElse(null);
         }
 
         private long required(String field) throws FormatException {
-            if (tree.get(field) == null || tree.get(field).isNull()) {
+            if (!tree.hasNonNull(field)) {
                 throw wrong("\"" + field + "\" is missing");
             }
             return number(field);
         }
 
         private long number(String field) throws FormatException {
-            JsonNode value = tree.get(field);
-            if (value == null || value.isNull()) {
-                return 0;
-            } else if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-                throw wrong("\"" + field + "\" is not a whole number");
+            Predicate<JsonNode> isLong = value -> value.isIntegralNumber() && value.canConvertToLong();
+            return get(field, isLong, "is not a whole number")
+                    .map(JsonNode::longValue)
+                    .orElse(0L);
+        }
+
+        /** Empty for a field that is absent or null. */
+        private Optional<JsonNode> get(String field, Predicate<JsonNode> hasType, String otherwise)
+                throws FormatException {
+            if (tree.hasNonNull(field) && !hasType.test(tree.get(field))) {
+                throw wrong("\"" + field + "\" " + otherwise);
             }
-            return value.longValue();
+            return Optional.ofNullable(tree.get(field)).filter(value -> !value.isNull());
         }
     }
 }

@@ -1,11 +1,13 @@
 package io.trivet.torture.history;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One client's operation on one key, and its answer. Fields that do not apply to the kind of operation, or are unknown,
- * are null or 0.
+ * are null or 0, and a {@link HistoryFile} leaves them out.
  *
  * @param process the client; it has one call at a time
  * @param node the node that received the request
@@ -22,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param start when the request was about to be sent, in nanoseconds of one monotonic clock
  * @param end when the answer had arrived; {@link #NEVER} for an unknown outcome
  */
+@JsonInclude(Include.NON_NULL)
 public record Operation(
         int process,
-        String node,
+        @JsonInclude(Include.NON_EMPTY) String node,
         String key,
         Kind op,
         @Nullable String value,
@@ -32,11 +35,11 @@ public record Operation(
         @Nullable String to,
         @Nullable Boolean found,
         @Nullable Boolean succeeded,
-        long revision,
-        long storeRevision,
-        long atRevision,
-        long minRevision,
-        boolean stale,
+        @JsonInclude(Include.NON_DEFAULT) long revision,
+        @JsonInclude(Include.NON_DEFAULT) long storeRevision,
+        @JsonInclude(Include.NON_DEFAULT) long atRevision,
+        @JsonInclude(Include.NON_DEFAULT) long minRevision,
+        @JsonInclude(Include.NON_DEFAULT) boolean stale,
         Outcome outcome,
         long start,
         long end) {

@@ -3,7 +3,6 @@ package io.trivet.torture.multikey;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.ReadOptions;
-import io.trivet.torture.history.History;
 import io.trivet.torture.multikey.Call.Append;
 import io.trivet.torture.multikey.Call.Delete;
 import io.trivet.torture.multikey.Call.Transaction;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -43,24 +41,11 @@ public final class MultiKeyClient implements Runnable {
     private final OnceWriter writer;
     private final ListReader reader;
 
-    /**
-     * Creates a client.
-     *
-     * @param process its number, which no other client has
-     * @param calls gets those that were answered
-     * @param complaints gets the answers that no server may give
-     */
-    public MultiKeyClient(
-            int process,
-            List<Node> nodes,
-            Random random,
-            Queue<Call> calls,
-            History complaints,
-            BooleanSupplier stopped) {
-        this.nodes = nodes.size();
+    public MultiKeyClient(Session session, int nodes, Random random, BooleanSupplier stopped) {
+        this.session = session;
+        this.nodes = nodes;
         this.random = random;
         this.stopped = stopped;
-        this.session = new Session(process, nodes, calls, complaints);
         this.writer = new OnceWriter(session);
         this.reader = new ListReader(session);
     }

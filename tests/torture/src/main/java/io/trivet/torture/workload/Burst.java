@@ -1,6 +1,7 @@
 package io.trivet.torture.workload;
 
 import io.trivet.torture.client.Reply;
+import io.trivet.torture.cluster.Unchecked;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -32,13 +33,8 @@ public final class Burst {
     }
 
     private static void acquire(Semaphore permits, int number, int calls) {
-        try {
-            if (!permits.tryAcquire(number, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("stuck after " + calls + " calls");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted in a burst of calls", e);
+        if (!Unchecked.get(() -> permits.tryAcquire(number, PATIENCE.toMillis(), TimeUnit.MILLISECONDS))) {
+            throw new IllegalStateException("stuck after " + calls + " calls");
         }
     }
 }

@@ -1,12 +1,29 @@
 package io.trivet.torture.workload;
 
+import io.trivet.testing.Poll;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /** Waits for tasks. */
-final class Futures {
+public final class Futures {
+
+    private static final Duration LAST_CALL = Duration.ofSeconds(20);
 
     private Futures() {}
+
+    /**
+     * Waits for clients that have been told to stop.
+     *
+     * @throws IllegalStateException when one has failed, or does not finish
+     */
+    public static void awaitStopped(List<Future<?>> clients) {
+        for (Future<?> client : clients) {
+            Poll.until("the last call of a client has ended", LAST_CALL, client::isDone);
+            value(client);
+        }
+    }
 
     /** Waits for the task and rethrows its failure. */
     static <T> T value(Future<T> task) {

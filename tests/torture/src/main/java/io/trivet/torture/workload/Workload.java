@@ -16,8 +16,6 @@ import java.util.concurrent.Future;
 /** Concurrent load on the nodes of a cluster, recorded in a {@link History}. */
 public final class Workload implements AutoCloseable {
 
-    private static final Duration LAST_CALL = Duration.ofSeconds(20);
-
     private final WorkloadSpec spec;
     private final History history;
     private final List<RecordingClient> nodes;
@@ -69,10 +67,7 @@ public final class Workload implements AutoCloseable {
     /** Lets every client finish its call, and stops. Throws the failure of a client. */
     public void stop() {
         stopped = true;
-        for (Future<?> client : clients) {
-            Poll.until("the last call of a client has ended", LAST_CALL, client::isDone);
-            Futures.value(client);
-        }
+        Futures.awaitStopped(clients);
     }
 
     /**
