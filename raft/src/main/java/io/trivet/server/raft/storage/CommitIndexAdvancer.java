@@ -1,8 +1,6 @@
 package io.trivet.server.raft.storage;
 
-import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.ReadIndex;
-import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +21,6 @@ public final class CommitIndexAdvancer {
 
     /** The entries on disk that are of the newest term and were appended since the start. */
     private record Synced(long first, long last, long term) {
-        Synced and(EntryId next) {
-            long index = next.index();
-            long nextTerm = next.term();
-            return new Synced(nextTerm == term ? first : index, index, nextTerm);
-        }
 
         boolean has(ReadIndex entry) {
             return entry.term() == term && first <= entry.index() && entry.index() <= last;
@@ -49,15 +42,12 @@ public final class CommitIndexAdvancer {
         whenSynced = listener;
     }
 
-    /** These entries, the next ones of the log, are on disk. */
-    void synced(List<EntryId> entries) {
-        Synced now = synced;
-        for (EntryId entry : entries) {
-            now = now.and(entry);
-        }
-        synced = now;
+    /** The next entries of the log are on disk. Those from {@code first} to {@code last} are the ones of the newest term. */
+    void synced(long first, long last, long term) {
+        Synced before = synced;
+        synced = new Synced(term == before.term() ? before.first() : first, last, term);
         commit();
-        whenSynced.accept(now.last());
+        whenSynced.accept(last);
     }
 
     /** The last entry that was appended since the start, and is on disk; -1 for none. */

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
@@ -168,9 +169,17 @@ public final class JRaftLogStorage implements LogStorage {
         } finally {
             hasWritten();
         }
-        commit.synced(
-                entries.stream().map(entry -> EntryCodec.id(entry.getId())).toList());
+        reportSynced(entries);
         return entries.size();
+    }
+
+    private void reportSynced(List<LogEntry> entries) {
+        LogId last = entries.get(entries.size() - 1).getId();
+        int first = 0;
+        while (entries.get(first).getId().getTerm() != last.getTerm()) {
+            first++;
+        }
+        commit.synced(entries.get(first).getId().getIndex(), last.getIndex(), last.getTerm());
     }
 
     private void hasWritten() {

@@ -2,7 +2,6 @@ package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.ReadIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +17,9 @@ class CommitIndexAdvancerTest {
         commit.started(raised::add);
     }
 
-    private static EntryId entry(long index, long term) {
-        return new EntryId(index, term);
-    }
-
     @Test
     void when_entryIsThere_then_itIsCommittedAtOnce() {
-        commit.synced(List.of(entry(5, 2), entry(6, 2), entry(7, 2)));
+        commit.synced(5, 7, 2);
         commit.committed(new ReadIndex(6, 2));
         assertEquals(List.of(6L), raised);
     }
@@ -32,28 +27,29 @@ class CommitIndexAdvancerTest {
     @Test
     void when_entryComesLater_then_itIsCommittedOnceItIsOnDisk() {
         commit.committed(new ReadIndex(6, 2));
-        commit.synced(List.of(entry(5, 2)));
+        commit.synced(5, 5, 2);
         assertEquals(List.of(), raised);
-        commit.synced(List.of(entry(6, 2)));
+        commit.synced(6, 6, 2);
         assertEquals(List.of(6L), raised);
     }
 
     /** The rest of an older leader's log, which the leader that told has not. */
     @Test
     void when_entryIsOfAnotherTerm_then_itIsNotCommitted() {
-        commit.synced(List.of(entry(5, 2), entry(6, 2)));
+        commit.synced(5, 6, 2);
         commit.committed(new ReadIndex(5, 3));
         commit.committed(new ReadIndex(5, 1));
         assertEquals(List.of(), raised);
         commit.truncated();
-        commit.synced(List.of(entry(5, 3)));
+        commit.synced(5, 5, 3);
         commit.committed(new ReadIndex(5, 3));
         assertEquals(List.of(5L), raised);
     }
 
     @Test
     void when_entryIsBeforeThoseOfTheNewestTerm_then_itIsNotTakenForOne() {
-        commit.synced(List.of(entry(5, 2), entry(6, 3), entry(7, 3)));
+        commit.synced(5, 5, 2);
+        commit.synced(6, 7, 3);
         commit.committed(new ReadIndex(5, 3));
         assertEquals(List.of(), raised);
         commit.committed(new ReadIndex(6, 3));
@@ -62,18 +58,18 @@ class CommitIndexAdvancerTest {
 
     @Test
     void when_leaderDoesNotTellTheTerm_then_nothingIsCommitted() {
-        commit.synced(List.of(entry(5, ReadIndex.UNKNOWN)));
+        commit.synced(5, 5, ReadIndex.UNKNOWN);
         commit.committed(new ReadIndex(5, ReadIndex.UNKNOWN));
         assertEquals(List.of(), raised);
     }
 
     @Test
     void when_endOfTheLogIsGone_then_itIsNotCommitted() {
-        commit.synced(List.of(entry(5, 2), entry(6, 2)));
+        commit.synced(5, 6, 2);
         commit.truncated();
         commit.committed(new ReadIndex(6, 2));
         assertEquals(List.of(), raised);
-        commit.synced(List.of(entry(6, 2)));
+        commit.synced(6, 6, 2);
         assertEquals(List.of(6L), raised);
     }
 }
