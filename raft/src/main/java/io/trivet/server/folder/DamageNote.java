@@ -55,7 +55,11 @@ public final class DamageNote {
 
     /** A note that is corrupt itself counts as the worst. */
     public synchronized Content read() throws IOException {
-        SmallFile<Content> note = SmallFile.read(file, DamageNote::decode);
+        return withNames(SmallFile.read(file, DamageNote::decode));
+    }
+
+    /** What the file says, and the empty files beside it. */
+    private Content withNames(SmallFile<Content> note) throws IOException {
         Content content = note.orElse(note.corruption() == null ? new Content(List.of(), 0) : worst());
         List<Damage> damages = new ArrayList<>(content.damages());
         long last = content.lastIndex();
@@ -133,11 +137,10 @@ public final class DamageNote {
     /** False when the file cannot be written, or is corrupt: it must go on counting as the worst. */
     private boolean addToFile(Damage damage, long last) {
         try {
-            if (read().damages().stream().anyMatch(earlier -> earlier.kind() == damage.kind())) {
-                return true;
-            }
             SmallFile<Content> note = SmallFile.read(file, DamageNote::decode);
-            if (note.corruption() != null) {
+            if (withNames(note).damages().stream().anyMatch(earlier -> earlier.kind() == damage.kind())) {
+                return true;
+            } else if (note.corruption() != null) {
                 return false;
             }
             Content before = note.orElse(new Content(List.of(), 0));
