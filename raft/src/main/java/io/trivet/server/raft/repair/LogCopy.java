@@ -2,7 +2,7 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.storage.EntryCodec.Copy;
 import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.server.raft.storage.NewRaftDirectory;
 import java.io.IOException;
@@ -29,9 +29,6 @@ final class LogCopy {
      */
     record Source(String id, Reader log, long committedIndex) {}
 
-    /** An entry that can be right, and its record. */
-    private record Copied(EntryId id, byte[] data) {}
-
     private final List<Source> sources;
     private final EntryId last;
     private final EntryId applied;
@@ -55,16 +52,14 @@ final class LogCopy {
      */
     boolean write(NewRaftDirectory directory, EntryId base) throws IOException {
         used.clear();
-        List<Copied> next = base.index() >= last.index() ? List.of() : after(base, true);
+        List<Copy> next = base.index() >= last.index() ? List.of() : after(base, true);
         if (next.isEmpty() && base.index() < last.index()) {
             return false;
         }
         try (SegmentedLog log = directory.newLog(base.index())) {
             EntryId at = base;
             while (!next.isEmpty()) {
-                log.append(next.stream()
-                        .map(entry -> EntryCodec.copy(entry.data()))
-                        .toList());
+                log.append(next.stream().map(Copy::record).toList());
                 at = next.get(next.size() - 1).id();
                 next = at.index() < last.index() ? after(at, false) : List.of();
             }
@@ -78,11 +73,11 @@ final class LogCopy {
     }
 
     /** The next entries, from the first source that has any. A log may have compacted the base, and then begins after it. */
-    private List<Copied> after(EntryId at, boolean isBase) throws IOException {
+    private List<Copy> after(EntryId at, boolean isBase) throws IOException {
         for (Source source : sources) {
             boolean followsBase = isBase && source.committedIndex() >= at.index();
             long from = followsBase ? at.index() + 1 : at.index();
-            List<Copied> entries = decode(source.log().read(from), from);
+            List<Copy> entries = decode(source.log().read(from), from);
             if (followsBase && !entries.isEmpty() && entries.get(0).id().term() >= at.term()) {
                 used.add(source.id());
                 return entries;
@@ -95,14 +90,14 @@ final class LogCopy {
     }
 
     /** Up to the last entry, or to before the first that cannot be right. */
-    private List<Copied> decode(List<byte[]> records, long from) {
-        List<Copied> entries = new ArrayList<>();
+    private List<Copy> decode(List<byte[]> records, long from) {
+        List<Copy> entries = new ArrayList<>();
         for (byte[] record : records) {
-            RaftEntry entry = EntryCodec.decode(record);
+            Copy entry = EntryCodec.copy(record);
             if (entry == null || entry.id().index() != from + entries.size() || !isPossible(entry.id())) {
                 break;
             }
-            entries.add(new Copied(entry.id(), record));
+            entries.add(entry);
         }
         return entries;
     }

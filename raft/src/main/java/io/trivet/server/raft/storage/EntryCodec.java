@@ -12,7 +12,6 @@ import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.node.Voters;
 import io.trivet.server.raft.peer.PeerIds;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the records of the log, which have JRaft's format, and entries. Stateless. */
@@ -30,9 +29,13 @@ public final class EntryCodec {
         return entry == null || entry.isCorrupted() ? null : view(entry);
     }
 
-    /** The record for data that {@link #decode} accepts, to be appended to another log. */
-    public static LogRecord copy(byte[] data) {
-        return record(Objects.requireNonNull(parse(data)));
+    /** An entry, and its record for another log. */
+    public record Copy(EntryId id, LogRecord record) {}
+
+    /** Null when the data is corrupt. */
+    public static @Nullable Copy copy(byte[] data) {
+        LogEntry entry = parse(data);
+        return entry == null || entry.isCorrupted() ? null : new Copy(id(entry.getId()), record(entry));
     }
 
     public static LogRecord proposal(EntryId id, byte[] proposal) {
