@@ -54,10 +54,17 @@ public final class SelfRepair {
     private final LocalNode local;
     private final RepairRules rules;
     private final Inspection files;
+    private final KnownMembers known;
+
+    /** The first of the damages, which messages name. */
+    private final Damage damage;
+
     private volatile String doing = "";
 
-    private SelfRepair(LocalNode local, RepairRules rules, Inspection files) {
+    private SelfRepair(LocalNode local, RepairRules rules, Inspection files, KnownMembers known) {
         this.files = files;
+        this.known = known;
+        this.damage = files.damages().get(0);
         this.scheduler = local.scheduler();
         this.config = local.config();
         this.folder = local.folder();
@@ -78,13 +85,13 @@ public final class SelfRepair {
             return inspection.position();
         }
         DataFolder folder = local.folder();
-        boolean isAlone = folder.identity().formation() == null
-                || KnownMembers.of(local.config(), folder).all().isEmpty();
+        KnownMembers known = KnownMembers.of(local.config(), folder);
+        boolean isAlone = known.all().isEmpty();
         RepairRules rules = new RepairRules(folder.identity(), local.config().storage(), folder.root(), isAlone);
         RepairRules.Decision decision = rules.decide(damages, RepairHistory.read(folder.raft()), Instant.now());
         if (decision == RepairRules.Decision.REPAIR) {
             inspection.found().forEach(folder.damage()::add);
-            new SelfRepair(local, rules, inspection).repair(damages);
+            new SelfRepair(local, rules, inspection, known).repair();
             return Inspection.of(folder).position();
         } else if (decision == RepairRules.Decision.GO_ON_UNREPAIRED) {
             LOG.warn("{}", rules.repairIsOff(damages.get(0)));
@@ -92,10 +99,10 @@ public final class SelfRepair {
         return inspection.position();
     }
 
-    private void repair(List<Damage> damages) throws IOException, InterruptedException {
-        LOG.warn("{} repairs itself: {}", config.nodeId(), damages.get(0).detail());
-        Repair repair = SecondCopies.repair(folder, damages);
-        repair = repair == null ? rebuild(damages) : repair;
+    private void repair() throws IOException, InterruptedException {
+        LOG.warn("{} repairs itself: {}", config.nodeId(), damage.detail());
+        Repair repair = SecondCopies.repair(folder, files.damages());
+        repair = repair == null ? rebuild() : repair;
         if (repair != null) {
             LOG.warn(
                     "{} has repaired itself, {} s after it found the damage: it {}{}",
@@ -109,43 +116,42 @@ public final class SelfRepair {
     }
 
     /** Null when the node has no other member, and cannot repair itself alone. */
-    private @Nullable Repair rebuild(List<Damage> damages) throws IOException, InterruptedException {
-        KnownMembers known = KnownMembers.of(config, folder);
+    private @Nullable Repair rebuild() throws IOException, InterruptedException {
         PeerService peers = new PeerService(config, folder);
         try (MemberNetwork members = local.network(peers)) {
             Standing standing = new Standing(scheduler, folder, members.transport(), known.all(), known.ofLastRun());
             standing.ask();
             members.giveDataTo(instance -> !standing.wasRemoved(instance));
-            return rebuild(damages, peers, members, standing);
+            return rebuild(peers, members, standing);
         }
     }
 
-    private @Nullable Repair rebuild(List<Damage> damages, PeerService peers, MemberNetwork members, Standing standing)
+    private @Nullable Repair rebuild(PeerService peers, MemberNetwork members, Standing standing)
             throws IOException, InterruptedException {
         String group = Objects.requireNonNull(folder.identity().formation()).groupId(config.clusterId());
         ExecutorService donations = scheduler.pool("trivet-donor", 1);
         tell(REPAIRS + ", and reads what is left of its data");
         try (TimerThread progress = scheduler.timer("trivet-repair");
-                Rebuild rebuild = new Rebuild(scheduler, config, folder, members.transport(), files)) {
+                Rebuild rebuild = new Rebuild(scheduler, config, folder, members.transport(), files, known)) {
             members.transport().admitted(group);
             peers.admitted(group);
             peers.donate(rebuild.donor(), donations);
             peers.answer(
                     PeerRequest.Kind.STATUS,
                     body -> PeerCodec.encode(MemberStatus.inRepair(
-                            "it " + doing + ". The damage: " + damages.get(0).detail(), rebuild.loading())));
+                            "it " + doing + ". The damage: " + damage.detail(), rebuild.loading())));
             members.listen();
             progress.every(PROGRESS_INTERVAL, () -> {
                 Loading loading = rebuild.loading();
                 local.waiting().accept(loading.totalBytes() == 0 ? doing : doing + "; loading its data, " + loading);
             });
-            return repeat(rebuild, standing, damages.get(0));
+            return repeat(rebuild, standing);
         } finally {
             donations.shutdown();
         }
     }
 
-    private @Nullable Repair repeat(Rebuild rebuild, Standing standing, Damage damage)
+    private @Nullable Repair repeat(Rebuild rebuild, Standing standing)
             throws IOException, InterruptedException {
         Set<String> logged = new HashSet<>();
         Duration pause = FIRST_PAUSE;

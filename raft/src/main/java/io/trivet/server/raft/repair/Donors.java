@@ -10,7 +10,6 @@ import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.statemachine.command.ByteReader;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,7 +31,7 @@ final class Donors {
     private final Set<Address> known = new LinkedHashSet<>();
 
     /** Begins with the members of the configuration and of the last run, and learns of others from them. */
-    Donors(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport) throws IOException {
+    Donors(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, KnownMembers members) {
         this.scheduler = scheduler;
         this.transport = transport;
         this.self = config.self().raft();
@@ -40,7 +39,7 @@ final class Donors {
                 Kind.REPORT_FOR_REPAIR,
                 folder.identity().instance().getBytes(StandardCharsets.UTF_8),
                 DonorReport::decode);
-        known.addAll(KnownMembers.of(config, folder).all());
+        known.addAll(members.all());
     }
 
     /** The reports of those that respond. */

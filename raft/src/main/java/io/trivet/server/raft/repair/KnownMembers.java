@@ -6,7 +6,6 @@ import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -16,9 +15,12 @@ import java.util.stream.Stream;
  * @param ofLastRun the same as {@code all} if its files do not tell them
  */
 public record KnownMembers(List<Address> all, List<Address> ofLastRun) {
-    /** @param folder has a formation */
+    /** Empty for a node that is not part of a cluster yet. */
     public static KnownMembers of(NodeConfig config, DataFolder folder) throws IOException {
-        Formation formation = Objects.requireNonNull(folder.identity().formation());
+        Formation formation = folder.identity().formation();
+        if (formation == null) {
+            return new KnownMembers(List.of(), List.of());
+        }
         List<Address> noted = MarksFile.read(folder.raft(), formation.id()).members();
         Stream<Address> founders = formation.members().stream().map(founder -> Address.parse(founder.raft()));
         List<Address> all = Stream.concat(

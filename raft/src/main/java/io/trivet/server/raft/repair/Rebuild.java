@@ -79,14 +79,14 @@ public final class Rebuild implements Closeable {
     private @Nullable Prepared prepared;
 
     /** Reads what is left of the node's data. */
-    public Rebuild(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, Inspection files)
+    public Rebuild(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, Inspection files, KnownMembers known)
             throws IOException {
         this.scheduler = scheduler;
         this.config = config;
         this.folder = folder;
         this.repair = new RepairFolder(folder);
         this.damage = files.damages().get(0);
-        this.donors = new Donors(scheduler, config, folder, transport);
+        this.donors = new Donors(scheduler, config, folder, transport, known);
         this.directory = new NewRaftDirectory(repair.part());
         this.snapshots = directory.snapshots();
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
