@@ -117,7 +117,9 @@ public final class DataRemoval {
             return moveAside();
         }
         for (Path identity : present(DataFiles.identities(root))) {
-            move(identity, DataFiles.voided(identity));
+            Disk.rename(identity, DataFiles.voided(identity));
+            Disk.sync(root);
+            afterStep.run();
         }
         delete(DataFiles.data(root));
         delete(DataFiles.voidIdentities(root));
@@ -144,22 +146,10 @@ public final class DataRemoval {
 
     private Path moveAside() throws IOException {
         Path moving = DataFiles.partialRemoval(root);
-        Disk.makeFolders(moving);
-        for (List<Path> names : List.of(DataFiles.identities(root), DataFiles.data(root))) {
-            for (Path path : present(names)) {
-                move(path, moving.resolve(path.getFileName()));
-            }
-        }
+        FolderContent.moveAll(present(DataFiles.identities(root)), moving, afterStep);
+        FolderContent.moveAll(present(DataFiles.data(root)), moving, afterStep);
         delete(DataFiles.voidIdentities(root));
-        Path aside = FolderContent.freeAside(root);
-        Disk.rename(moving, aside);
-        return aside;
-    }
-
-    private void move(Path from, Path to) throws IOException {
-        Disk.rename(from, to);
-        Disk.sync(root);
-        afterStep.run();
+        return FolderContent.nameAside(root, moving);
     }
 
     private void delete(List<Path> names) throws IOException {

@@ -8,6 +8,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -76,14 +78,24 @@ public final class FolderContent {
     static Path moveInside(Path root) throws IOException {
         Path part = DataFiles.partialAside(root);
         RestoreMarker.create(DataFiles.restoreMarkerInside(root));
+        List<Path> content = new ArrayList<>(of(root));
+        content.sort(Comparator.comparing(path -> !path.equals(DataFiles.identity(root))));
+        moveAll(content, part, () -> {});
+        return nameAside(root, part);
+    }
+
+    /** Moves files into a directory beside them, in their order. Each move is on disk before the next one begins. */
+    static void moveAll(List<Path> paths, Path part, Runnable afterEach) throws IOException {
         Disk.makeFolders(part);
-        Path identity = DataFiles.identity(root);
-        if (Files.exists(identity)) {
-            move(identity, part);
+        for (Path path : paths) {
+            Disk.rename(path, part.resolve(path.getFileName()));
+            Disk.sync(Disk.parent(path));
+            afterEach.run();
         }
-        for (Path path : of(root)) {
-            move(path, part);
-        }
+    }
+
+    /** Gives that directory its final name, and returns it. */
+    static Path nameAside(Path root, Path part) throws IOException {
         Path aside = freeAside(root);
         Disk.rename(part, aside);
         return aside;
@@ -96,11 +108,6 @@ public final class FolderContent {
 
     static boolean isAside(Path root, Path path) {
         return root.equals(path.getParent()) && path.getFileName().toString().startsWith(DataFiles.ASIDE);
-    }
-
-    private static void move(Path path, Path folder) throws IOException {
-        Disk.rename(path, folder.resolve(path.getFileName()));
-        Disk.sync(Disk.parent(path));
     }
 
     /** A free name that ends with the time, followed by a number if that one is taken. */
