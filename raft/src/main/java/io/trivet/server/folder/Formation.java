@@ -55,7 +55,7 @@ public record Formation(
 
     /**
      * The Raft group's name. Each pair of cluster id and formation has its own, and JRaft refuses messages of other
-     * groups. So members of two clusters, or of one cluster before and after a restore, never mix, whatever their
+     * groups. So members of two clusters, or of one cluster before and after a restore, never mix, even at the same
      * addresses.
      */
     public String groupId(String clusterId) {

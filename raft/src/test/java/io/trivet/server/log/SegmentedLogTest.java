@@ -31,7 +31,7 @@ class SegmentedLogTest {
     @TempDir
     private Path folder;
 
-    /** What the log must have, whatever was done to it. */
+    /** What the log must have after any sequence of operations. */
     private final TreeMap<Long, byte[]> model = new TreeMap<>();
 
     private SegmentedLog log;

@@ -99,7 +99,7 @@ public final class LogApplier extends StateMachineAdapter {
         List<@Nullable PendingProposal> proposals = new ArrayList<>();
         int bytes = 0;
         while (committed.hasNext() && entries.size() < MAX_BATCH_ENTRIES && bytes < MAX_BATCH_BYTES) {
-            if (committed.getIndex() > store.appliedIndex()) { // whatever JRaft commits again, nothing is applied twice
+            if (committed.getIndex() > store.appliedIndex()) { // JRaft may commit an applied entry again
                 entries.add(new Entry(committed.getIndex(), committed.getTerm(), committed.getData()));
                 proposals.add((PendingProposal) committed.done());
                 bytes += committed.getData().remaining();

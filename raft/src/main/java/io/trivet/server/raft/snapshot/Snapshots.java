@@ -115,7 +115,7 @@ public final class Snapshots {
         try {
             store.checkpoint(folder);
             background.execute(() -> finish(writer, folder, applied, begun, done));
-        } catch (RuntimeException | Error e) { // JRaft waits for the closure, whatever happens
+        } catch (RuntimeException | Error e) { // JRaft waits for the closure, also after a failure
             done.run(failed(e));
         } finally {
             health.apply().stop();

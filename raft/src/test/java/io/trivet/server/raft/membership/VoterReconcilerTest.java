@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which steps the leader takes, and what whoever asked is told.  */
+/** Which steps the leader takes, and the result that the caller receives. */
 class VoterReconcilerTest implements MemberSource {
     private static final Address PEER1 = new Address("127.0.0.1", 1);
     private static final Address PEER2 = new Address("127.0.0.1", 2);

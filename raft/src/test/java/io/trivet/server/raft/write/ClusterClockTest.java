@@ -43,7 +43,7 @@ class ClusterClockTest {
         assertEquals(5_300, clock.millis());
     }
 
-    /** An idempotency key is known for a day of that time, whatever the leader's wall clock says. */
+    /** An idempotency key is known for a day of that time, independent of the leader's wall clock. */
     @Test
     void when_aWriteNeedsTheTime_then_itsEntryHasIt() {
         Write plain = TestQueue.put(1);
