@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.PeerService;
 import io.trivet.server.transport.IoThreads;
@@ -23,16 +24,18 @@ import io.trivet.server.transport.Message;
 import io.trivet.server.transport.TlsConnections;
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives other members' requests and passes them to the registered processors: {@link PeerService} and JRaft's.
+ * Receives other members' requests and passes them to {@link PeerService}, or to JRaft's registered processors.
  * JRaft's administration calls are not registered, since any program that reaches the port could change the membership with
  * them.
  */
@@ -44,6 +47,7 @@ final class JRaftRpcServer implements RpcServer {
     private final Address address;
     private final @Nullable TlsConnections tls;
     private final LeaderConnection leader;
+    private final Function<PeerRequest, CompletableFuture<PeerResponse>> handler;
     private final Map<String, RpcProcessor<Object>> processors = new ConcurrentHashMap<>();
     private volatile @Nullable Listener listener;
     private volatile boolean hasLeftRaft;
@@ -52,19 +56,22 @@ final class JRaftRpcServer implements RpcServer {
     /**
      * @param tls null for connections without
      * @param leader is notified of each request and each closed connection
+     * @param handler responds to the requests that are not JRaft's; must not block
      */
     JRaftRpcServer(
             Scheduler scheduler,
             IoThreads threads,
             Address address,
             @Nullable TlsConnections tls,
-            LeaderConnection leader) {
+            LeaderConnection leader,
+            Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         ProtobufMsgFactory.load();
         this.scheduler = scheduler;
         this.threads = threads;
         this.address = address;
         this.tls = tls;
         this.leader = leader;
+        this.handler = handler;
     }
 
     /** Starts to listen; false when the address is not available. */
@@ -140,6 +147,11 @@ final class JRaftRpcServer implements RpcServer {
                         request instanceof PeerRequest
                                 ? MessageCodec.encode(PeerResponse.refused(why))
                                 : refusal(RaftError.EPERM, why));
+            } else if (request instanceof PeerRequest asked) {
+                CompletableFuture.completedFuture(asked)
+                        .thenCompose(handler)
+                        .exceptionally(failure -> PeerResponse.failed(Threads.unwrap(failure)))
+                        .thenAccept(response -> answer.accept(MessageCodec.encode(response)));
             } else {
                 process(request, answer);
             }
@@ -153,7 +165,7 @@ final class JRaftRpcServer implements RpcServer {
 
     private void process(Object request, Consumer<Message> answer) {
         RpcProcessor<Object> processor = processors.get(request.getClass().getName());
-        if (processor == null || (hasLeftRaft && !(request instanceof PeerRequest))) {
+        if (processor == null || hasLeftRaft) {
             answer.accept(refusal(RaftError.EAGAIN, "this node is starting"));
             return;
         }

@@ -71,9 +71,8 @@ public final class MemberNetwork implements AutoCloseable {
         leader = new LeaderConnection(scheduler);
         replication = new PeerConnections(scheduler, replicationThread, tls);
         requests = new PeerConnections(scheduler, clients, tls);
-        server = new JRaftRpcServer(scheduler, requestThread, address, tls, leader);
+        server = new JRaftRpcServer(scheduler, requestThread, address, tls, leader, handler);
         transport = new PeerTransport(config.clusterId(), config.limits().maxForwards(), requests);
-        PeerTransport.serve(server, handler);
     }
 
     /**

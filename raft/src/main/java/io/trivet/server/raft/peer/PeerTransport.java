@@ -1,10 +1,7 @@
 package io.trivet.server.raft.peer;
 
-import com.alipay.sofa.jraft.rpc.RpcContext;
-import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
@@ -21,14 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends {@link PeerRequest}s to other members, and receives theirs. It has connections of its own, so that forwarded
+ * Sends {@link PeerRequest}s to other members. It has connections of its own, so that forwarded
  * writes never queue behind log replication. A request is sent at most once. Thread-safe; nothing blocks.
  */
 public final class PeerTransport {
@@ -64,29 +59,6 @@ public final class PeerTransport {
         this.clusterId = clusterId;
         this.unconnected = new Semaphore(maxUnconnected);
         this.connections = connections;
-    }
-
-    /** Registers the handler for other members' requests. It must not block. */
-    static void serve(JRaftRpcServer server, Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
-        server.registerProcessor(new RpcProcessor<PeerRequest>() {
-            @Override
-            public void handleRequest(RpcContext context, PeerRequest request) {
-                CompletableFuture.completedFuture(request)
-                        .thenCompose(handler)
-                        .exceptionally(failure -> PeerResponse.failed(Threads.unwrap(failure)))
-                        .thenAccept(context::sendResponse);
-            }
-
-            @Override
-            public String interest() {
-                return PeerRequest.class.getName();
-            }
-
-            @Override
-            public Executor executor() {
-                return Runnable::run;
-            }
-        });
     }
 
     /** From now on requests carry this Raft group. */
