@@ -200,7 +200,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         Members members = admitted.members();
         // Read first: a node that runs may apply entries at once.
         EntryId applied = new EntryId(store.appliedIndex(), store.appliedTerm());
-        JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.marks()::acknowledged);
+        JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.marks());
         JRaftNode started = local.opened(JRaftNode.start(
                 scheduler,
                 config,

@@ -11,6 +11,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.MemberNetwork;
+import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.transport.PeerConnections;
@@ -19,24 +20,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives JRaft Trivet's own log, vote, snapshots and connections. */
 public final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwork.ConnectionSource {
-    /** Learns what the followers have synced, while this node leads. */
-    @FunctionalInterface
-    public interface Acknowledgements {
-        /** As {@link MemberNetwork.ConnectionSource#acknowledged}. */
-        void acknowledged(Address member, long term, long index);
-    }
 
     private final RaftStorage storage;
     private final RaftSnapshots snapshots;
     private final MemberNetwork network;
-    private final Acknowledgements acknowledgements;
+    private final MarkExchange marks;
 
-    public JRaftParts(
-            RaftStorage storage, RaftSnapshots snapshots, MemberNetwork network, Acknowledgements acknowledgements) {
+    /** @param marks learns what the followers have synced, while this node leads */
+    public JRaftParts(RaftStorage storage, RaftSnapshots snapshots, MemberNetwork network, MarkExchange marks) {
         this.storage = storage;
         this.snapshots = snapshots;
         this.network = network;
-        this.acknowledgements = acknowledgements;
+        this.marks = marks;
     }
 
     Path folder() {
@@ -86,7 +81,7 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
 
     @Override
     public void acknowledged(Address member, long term, long index) {
-        acknowledgements.acknowledged(member, term, index);
+        marks.acknowledged(member, term, index);
     }
 
     @Override

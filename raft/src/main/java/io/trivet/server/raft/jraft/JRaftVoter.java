@@ -3,13 +3,12 @@ package io.trivet.server.raft.jraft;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.Internals;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.rpc.Connection;
-import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.google.protobuf.Message;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.PreVote;
@@ -108,7 +107,10 @@ final class JRaftVoter implements Voter {
     /** As if the leader had handed over: JRaft has no other way to begin an election before its timeout. */
     @Override
     public void elect(long term) {
-        node.handleTimeoutNowRequest(adapter.timeoutNow(self(), term), new RpcRequestClosure(new Nobody()));
+        node.handleTimeoutNowRequest(adapter.timeoutNow(self(), term), new RpcRequestClosure(null) {
+            @Override
+            public void sendResponse(Message response) {} // no other node has sent the request
+        });
     }
 
     /** As if JRaft had asked by itself. */
@@ -123,19 +125,4 @@ final class JRaftVoter implements Voter {
                         .build());
     }
 
-    /** Takes the answer to a request that no other node has sent. */
-    private static final class Nobody implements RpcContext {
-        @Override
-        public void sendResponse(Object response) {}
-
-        @Override
-        public Connection getConnection() {
-            throw new UnsupportedOperationException("there is none");
-        }
-
-        @Override
-        public String getRemoteAddress() {
-            return "this node";
-        }
-    }
 }
