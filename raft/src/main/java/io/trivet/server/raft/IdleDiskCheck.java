@@ -20,25 +20,13 @@ final class IdleDiskCheck implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(IdleDiskCheck.class);
 
-    /** A write that waits for the disk. */
-    interface Touch {
-        void run() throws IOException;
-    }
-
     private final DiskHealth health;
-    private final Touch touch;
+    private final Path directory;
     private long syncs;
 
-    IdleDiskCheck(DiskHealth health, Touch touch) {
+    IdleDiskCheck(DiskHealth health, Path directory) {
         this.health = health;
-        this.touch = touch;
-    }
-
-    static IdleDiskCheck of(DiskHealth health, Path directory) {
-        return new IdleDiskCheck(health, () -> {
-            Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
-            Disk.syncFolder(directory);
-        });
+        this.directory = directory;
     }
 
     /** Touches the disk unless the log has synced since the last call. */
@@ -50,7 +38,8 @@ final class IdleDiskCheck implements Runnable {
         }
         health.idle().start();
         try {
-            touch.run();
+            Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
+            Disk.syncFolder(directory);
         } catch (IOException e) { // no hang; the log's next write decides whether the node can go on
             LOG.debug("the idle disk could not be tried", e);
         } finally {

@@ -159,10 +159,10 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 queueMetrics,
                 config.limits().maxInflightWrites(),
                 config.raft().electionTimeout());
-        admin = ClusterAdmin.open(context, level, sender, memberThread);
+        admin = new ClusterAdmin(context, level, sender, memberThread);
         WriteQueue queue = writes;
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
-        reads = Reads.open(config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
+        reads = new Reads(config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
         log = new ClusterLog(scheduler, writes, reads, clock, storage);
         reports = new PeerReports(context);
 
@@ -170,7 +170,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         ownLog = new OwnLog(config, context, store, storage, leader, reads::staleness, clock::millis);
         takeovers = local.opened(new Takeovers(
                 scheduler, config, local.folder(), members, network.transport(), ownLog, restartCheck, local.fatal()));
-        elections = local.opened(Elections.open(config.raft(), context, node.voter(storage, leader), leader));
+        elections = local.opened(new Elections(config.raft(), context, node.voter(storage, leader), leader));
         listen();
     }
 
@@ -333,7 +333,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         context.behind().start(reads::staleness);
         timer.every(MemberMonitor.INTERVAL, new BehindMetrics(context, local.metrics()));
         LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
-        CheckSchedule checks = new CheckSchedule(scheduler, check, sender);
+        CheckSchedule checks = new CheckSchedule(scheduler, check::cost, sender);
         timer.every(
                 MemberMonitor.INTERVAL,
                 new MemberMonitor(context, sender, level, lag, schedule, checks::update, metrics, timer));
@@ -353,7 +353,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 thread);
         thread.repeat(DiskMonitor.INTERVAL, monitor::check);
         local.timer("trivet-idle-disk")
-                .every(IdleDiskCheck.INTERVAL, IdleDiskCheck.of(storage.health(), storage.folder()));
+                .every(IdleDiskCheck.INTERVAL, new IdleDiskCheck(storage.health(), storage.folder()));
         storage.space().start(storage.health()::damaged);
     }
 

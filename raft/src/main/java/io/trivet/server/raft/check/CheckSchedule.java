@@ -30,12 +30,8 @@ public final class CheckSchedule {
     private final Proposer proposer;
     private long busyAt;
 
-    public CheckSchedule(Scheduler scheduler, ReplicaCheck own, Proposer proposer) {
-        this(scheduler, own::cost, proposer);
-    }
-
     /** @param cost how long this node's last digest has taken */
-    CheckSchedule(Scheduler scheduler, Supplier<Duration> cost, Proposer proposer) {
+    public CheckSchedule(Scheduler scheduler, Supplier<Duration> cost, Proposer proposer) {
         this.scheduler = scheduler;
         this.cost = cost;
         this.proposer = proposer;

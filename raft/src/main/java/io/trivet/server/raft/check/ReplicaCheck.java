@@ -72,7 +72,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
     }
 
     /** How long the last digest has taken, without its pauses. */
-    Duration cost() {
+    public Duration cost() {
         CheckRun last = run;
         return Duration.ofNanos(last == null ? 0 : last.workNanos());
     }

@@ -40,13 +40,9 @@ public final class Scrubber {
     private volatile long finishedMillis;
 
     public Scrubber(DataFolder folder, Store store, RaftStorage storage) throws IOException {
-        this(() -> new ScrubPass(folder, store, storage.logFiles()), storage.health(), folder.damage());
-    }
-
-    Scrubber(Supplier<ScrubPass> passes, DiskHealth health, DamageNote note) throws IOException {
-        this.passes = passes;
-        this.health = health;
-        this.note = note;
+        this.passes = () -> new ScrubPass(folder, store, storage.logFiles());
+        this.health = storage.health();
+        this.note = folder.damage();
         List<Damage> all = note.read().damages();
         this.noted = all.stream().allMatch(damage -> damage.kind().isOfFile()) ? all : List.of();
     }

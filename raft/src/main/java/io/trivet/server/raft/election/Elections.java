@@ -26,7 +26,7 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     private final TimerThread thread;
     private volatile boolean isClosed;
 
-    private Elections(NodeConfig.Raft config, RaftContext context, Voter voter) {
+    public Elections(NodeConfig.Raft config, RaftContext context, Voter voter, LeaderConnection connection) {
         this.context = context;
         this.voter = voter;
         this.contact = new ContactCheck(context, voter);
@@ -38,14 +38,8 @@ public final class Elections implements PreVoteRules, AutoCloseable {
                 config.electionTimeout().toNanos(),
                 this::after,
                 context.scheduler());
-    }
-
-    public static Elections open(
-            NodeConfig.Raft config, RaftContext context, Voter voter, LeaderConnection connection) {
-        Elections opened = new Elections(config, context, voter);
-        connection.onLost(() -> opened.after(0, opened.election::connectionLost));
-        opened.thread.every(CONNECT_INTERVAL, opened::connect);
-        return opened;
+        connection.onLost(() -> after(0, election::connectionLost));
+        thread.every(CONNECT_INTERVAL, this::connect);
     }
 
     /** This node takes part in Raft from now on. */

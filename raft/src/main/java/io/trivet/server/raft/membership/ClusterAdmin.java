@@ -39,23 +39,12 @@ public final class ClusterAdmin {
     private final LeadershipTransfer transfer;
     private final ClusterLevel level;
 
-    private ClusterAdmin(
-            RaftContext context,
-            VoterReconciler voters,
-            MemberChanges changes,
-            LeadershipTransfer transfer,
-            ClusterLevel level) {
+    /** @param thread for calls that JRaft may block */
+    public ClusterAdmin(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
         this.context = context;
         this.members = context.members();
-        this.voters = voters;
-        this.changes = changes;
-        this.transfer = transfer;
         this.level = level;
-    }
-
-    /** @param thread for calls that JRaft may block */
-    public static ClusterAdmin open(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
-        VoterReconciler voters = new VoterReconciler(
+        voters = new VoterReconciler(
                 context.scheduler(),
                 context.node(),
                 context.probe(),
@@ -63,14 +52,11 @@ public final class ClusterAdmin {
                 context.drain(),
                 proposer,
                 thread);
-        MemberChanges changes = new MemberChanges(
-                context.members(), level, context.leadership(), voters, context.probe(), proposer, thread);
-        LeadershipTransfer transfer =
-                new LeadershipTransfer(context.node(), context.raftState(), context.drain(), thread);
-        return new ClusterAdmin(context, voters, changes, transfer, level);
+        changes = new MemberChanges(members, level, context.leadership(), voters, context.probe(), proposer, thread);
+        transfer = new LeadershipTransfer(context.node(), context.raftState(), context.drain(), thread);
     }
 
-    /** Keeps the voters as the members say, on the leader. Has to run at intervals, on the thread given to {@link #open}. */
+    /** Keeps the voters as the members say, on the leader. Has to run at intervals, on the thread given to the constructor. */
     public VoterReconciler voters() {
         return voters;
     }
@@ -112,11 +98,7 @@ public final class ClusterAdmin {
 
     /** Why other members did not answer this node's last requests; empty when they did. */
     public String troubles() {
-        List<Address> others = members.list().stream()
-                .filter(member -> !member.id().equals(context.self()))
-                .map(Member::raft)
-                .toList();
-        return context.transport().troubles(others);
+        return context.transport().troubles(members.others(context.self()));
     }
 
     /** Asks every member for its status; completes within about half a second and never fails. */

@@ -41,31 +41,12 @@ public final class Reads {
     private final CommitIndexAdvancer advancer;
     private final ReadMetrics metrics;
 
-    private Reads(
-            RaftNode node,
-            CachedRaftState raftState,
-            Store store,
-            ReadBarrier barrier,
-            Confirmations confirmations,
-            AppliedProgress progress,
-            CommitIndexAdvancer advancer,
-            ReadMetrics metrics) {
-        this.node = node;
-        this.raftState = raftState;
-        this.store = store;
-        this.barrier = barrier;
-        this.confirmations = confirmations;
-        this.progress = progress;
-        this.advancer = advancer;
-        this.metrics = metrics;
-    }
-
     /**
      * @param voters the members that vote, while this node leads
      * @param stopped whether this node must not serve reads any more
      * @param timer starts the next round after one has failed
      */
-    public static Reads open(
+    public Reads(
             NodeConfig.Raft config,
             RaftContext context,
             VoterReconciler voters,
@@ -75,11 +56,15 @@ public final class Reads {
             BooleanSupplier stopped,
             TimerThread timer,
             Metrics metrics) {
+        this.node = context.node();
+        this.raftState = context.raftState();
+        this.store = store;
+        this.progress = progress;
+        this.advancer = storage.commitIndexAdvancer();
+        this.metrics = new ReadMetrics(metrics);
         Scheduler scheduler = context.scheduler();
-        RaftNode node = context.node();
         Members members = context.members();
-        CommitIndexAdvancer advancer = storage.commitIndexAdvancer();
-        Confirmations confirmations = new Confirmations(members.instance(), context.leadership(), voters, storage);
+        confirmations = new Confirmations(members.instance(), context.leadership(), voters, storage);
         FollowerRound followerRound = new FollowerRound(
                 scheduler,
                 confirmations,
@@ -100,19 +85,15 @@ public final class Reads {
         QuorumRound quorumRound = new QuorumRound(scheduler, node, context.leadership(), config.readRoundTimeout());
         ReadRound round = new ReadRound(
                 scheduler,
-                node,
-                context.raftState(),
-                followerRound,
+                node, raftState, followerRound,
                 leaderRound,
                 quorumRound,
                 stopped,
                 config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
-        ReadMetrics readMetrics = new ReadMetrics(metrics);
-        ReadBarrier barrier = new ReadBarrier(scheduler, readMetrics.timed(scheduler, round), timer::soon);
+        barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon);
         CommitProbe commitProbe = new CommitProbe(node, store, storage, barrier, config.readRoundTimeout(), timer);
         advancer.listen(commitProbe::synced);
-        return new Reads(node, context.raftState(), store, barrier, confirmations, progress, advancer, readMetrics);
     }
 
     /** Confirms a read from now on whenever none was confirmed for an interval. */
