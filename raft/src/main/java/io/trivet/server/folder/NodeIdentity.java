@@ -72,6 +72,11 @@ public record NodeIdentity(
         return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to);
     }
 
+    /** Whether the node is part of a formation. */
+    public boolean isOf(Formation other) {
+        return formation != null && formation.id().equals(other.id());
+    }
+
     /** 128 random bits in hexadecimal. */
     public static String random() {
         byte[] bytes = new byte[RANDOM_BYTES];

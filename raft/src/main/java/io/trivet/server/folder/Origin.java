@@ -1,9 +1,8 @@
 package io.trivet.server.folder;
 
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.statemachine.checkpoint.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,11 +33,7 @@ public final class Origin {
                 .map(member -> member.id() + "=" + member.raft())
                 .sorted()
                 .collect(Collectors.joining(","));
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(list.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest).substring(0, MEMBERS_DIGITS);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
+        byte[] digest = Sha256.digest().digest(list.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest).substring(0, MEMBERS_DIGITS);
     }
 }

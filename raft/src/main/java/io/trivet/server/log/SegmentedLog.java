@@ -65,12 +65,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
 
     /** Whether a folder contains a log. */
     public static boolean exists(Path folder) throws IOException {
-        return Disk.exists(folder) && Disk.list(folder).stream().anyMatch(SegmentedLog::has);
-    }
-
-    /** Whether a file belongs to a log, judging by its name. */
-    public static boolean has(Path file) {
-        return SegmentFiles.isSegment(file);
+        return Disk.exists(folder) && Disk.list(folder).stream().anyMatch(SegmentFiles::isSegment);
     }
 
     /**

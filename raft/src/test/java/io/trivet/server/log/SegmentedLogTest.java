@@ -410,7 +410,7 @@ class SegmentedLogTest {
         nameInArabic(2, 3);
         Path aside = Files.createDirectory(folder.resolve("aside"));
         for (Path file : Disk.list(folder).subList(1, 4)) {
-            if (SegmentedLog.has(file)) {
+            if (SegmentFiles.isSegment(file)) {
                 Files.move(file, aside.resolve(file.getFileName()));
             }
         }

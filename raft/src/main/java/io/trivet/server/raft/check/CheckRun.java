@@ -81,7 +81,7 @@ final class CheckRun {
             } else if (state.digest().isEmpty()) {
                 return scrubSome();
             }
-            return compare(replica.ask());
+            return compare(replica.voters().get());
         } catch (IOException | StoreException e) {
             if (e instanceof DamagedException damage) {
                 replica.health().damaged(damage); // before the status says that the check has ended
@@ -159,10 +159,9 @@ final class CheckRun {
         Comparison comparison = new Comparison(replica.self(), digest, voters.size(), told, unreliable);
         if (!comparison.outvotedBy().isEmpty()) {
             conclude(Verdict.DIFFERENT, state.isCopy());
-            replica.outvoted(Damage.of(
-                    Damage.Kind.OUTVOTED,
-                    "at index " + index + " this node's replica differs from those of "
-                            + String.join(" and ", comparison.outvotedBy())));
+            String detail = "at index " + index + " this node's replica differs from those of "
+                    + String.join(" and ", comparison.outvotedBy());
+            replica.stop().accept(Damage.of(Damage.Kind.OUTVOTED, detail));
             return null;
         } else if (state.isRunning() && missing.stream().anyMatch(this::isExpected)) {
             return POLL;

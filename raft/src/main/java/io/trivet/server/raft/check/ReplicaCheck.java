@@ -39,15 +39,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
             DiskHealth health,
             Scrubber scrubber,
             Supplier<List<MemberView>> voters,
-            Consumer<Damage> stop) {
-        List<MemberView> ask() {
-            return voters.get();
-        }
-
-        void outvoted(Damage damage) {
-            stop.accept(damage);
-        }
-    }
+            Consumer<Damage> stop) {}
 
     private final Replica replica;
     private final Store store;

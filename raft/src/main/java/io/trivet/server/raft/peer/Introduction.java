@@ -20,18 +20,13 @@ public record Introduction(NodeIdentity identity, Membership membership, int lev
         return identity.state() == NodeIdentity.State.MEMBER;
     }
 
-    public boolean isOf(Formation formation) {
-        Formation own = identity.formation();
-        return own != null && own.id().equals(formation.id());
-    }
-
     public boolean hasRemoved(String instance) {
         return membership.removed().contains(instance);
     }
 
     /** Whether a quorum of a formation has confirmed that it removed an instance. */
     public boolean provesRemoval(Formation of, String instance) {
-        return confirmed && isOf(of) && hasRemoved(instance);
+        return confirmed && identity.isOf(of) && hasRemoved(instance);
     }
 
     public @Nullable Member member(String id) {

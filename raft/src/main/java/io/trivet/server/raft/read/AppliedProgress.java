@@ -25,10 +25,6 @@ public final class AppliedProgress {
         indexes.wake();
     }
 
-    boolean hasApplied(long index) {
-        return indexes.hasReached(index);
-    }
-
     AppliedWaiters revisions() {
         return revisions;
     }

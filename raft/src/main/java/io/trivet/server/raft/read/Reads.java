@@ -150,7 +150,7 @@ public final class Reads {
     public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = confirmations.own().term();
         long last = advancer.lastSynced();
-        if (node.isLeader() || progress.hasApplied(last)) {
+        if (node.isLeader() || progress.indexes().hasReached(last)) {
             return CompletableFuture.completedFuture(store.revision());
         }
         return readBarrier(deadline, thread)

@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.DataFiles;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +50,9 @@ public final class Snapshots {
     private final KnownDigests digests = new KnownDigests();
     private final DiskHealth health;
     private final Offers offers;
-    private final SnapshotMetrics metrics;
+    private final Timer saved;
+    private final Counter failures;
+    private final Timer installed;
 
     private volatile long lastIndex;
     private volatile long lastRevision;
@@ -62,7 +67,9 @@ public final class Snapshots {
         this.store = store;
         this.version = version;
         this.background = scheduler.pool("trivet-snapshot", 1);
-        this.metrics = new SnapshotMetrics(metrics);
+        saved = metrics.timer("trivet.snapshot.save", "Raft snapshots that were saved, from the checkpoint on");
+        failures = metrics.counter("trivet.snapshot.failures", "Raft snapshots that could not be saved");
+        installed = metrics.timer("trivet.snapshot.install", "Raft snapshots of the leader that replaced the store");
     }
 
     /** The applied index of the last snapshot that this node saved or loaded, 0 before the first. */
@@ -142,7 +149,7 @@ public final class Snapshots {
             addFiles(writer, folder);
             lastRevision = manifest.revision();
             lastIndex = manifest.index();
-            metrics.saved(scheduler.nanoTime() - begun);
+            saved.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
             done.run(Status.OK());
             LOG.info("saved a snapshot at index {}, revision {}", manifest.index(), manifest.revision());
         } catch (IOException | RuntimeException | Error e) {
@@ -165,7 +172,7 @@ public final class Snapshots {
             LOG.info("gave up a snapshot, as the node is stopping");
         } else {
             LOG.error("could not save a snapshot: {}", cause.getMessage(), unforeseen(cause));
-            metrics.failed();
+            failures.increment();
             if (cause instanceof DamagedException damage) {
                 health.damaged(damage);
             }
@@ -192,7 +199,7 @@ public final class Snapshots {
             long index = manifest.index();
             if (store.appliedIndex() < index) {
                 store.replaceWith(folder);
-                metrics.installed(scheduler.nanoTime() - begun);
+                installed.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
                 LOG.info("loaded the snapshot at index {}, revision {}", index, store.revision());
             }
             digests.learn(folder, manifest);

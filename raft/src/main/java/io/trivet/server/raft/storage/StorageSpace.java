@@ -124,10 +124,6 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** How much has to stay free beside a store of some size. */
-    private long reserveBeside(long storeBytes) {
-        return reserveBeside(storeBytes, limits, disk);
-    }
-
     private static long reserveBeside(long storeBytes, Limits limits, LogDisk disk) {
         long configured = Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK);
         return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MOST_FOR_COMPACTION));
@@ -139,7 +135,7 @@ public final class StorageSpace implements AutoCloseable {
         long free = freeBytes();
         StoreFigures figures = store.figures();
         long taken = figures.tableBytes();
-        long kept = reserveBeside(taken);
+        long kept = reserveBeside(taken, limits, disk);
         long most = limits.maxStoreBytes();
         boolean wasShort = !shortage.isEmpty();
         long needed = wasShort ? kept + kept / MARGIN : kept;

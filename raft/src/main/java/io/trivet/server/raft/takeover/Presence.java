@@ -24,12 +24,6 @@ record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) 
 
     private static final int VERSION = 1;
 
-    /** Whether the node is part of a formation. */
-    boolean isOf(Formation formation) {
-        Formation own = identity.formation();
-        return own != null && own.id().equals(formation.id());
-    }
-
     /** The node's formation, if it claims to have taken over from that of the node that asks; see {@link Witnesses}. */
     @Nullable Formation successorOf(Formation asking, String instance) {
         Formation own = identity.formation();

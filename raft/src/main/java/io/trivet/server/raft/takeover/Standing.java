@@ -65,7 +65,7 @@ public final class Standing {
         for (Map.Entry<Address, Presence> response : responses.entrySet()) {
             Address from = response.getKey();
             Presence presence = response.getValue();
-            if (presence.isOf(own)) {
+            if (presence.identity().isOf(own)) {
                 removed.addAll(presence.removed());
                 if (presence.removed().contains(folder.identity().instance())) {
                     confirmRemoval(from);

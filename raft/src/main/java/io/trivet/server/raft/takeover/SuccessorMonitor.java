@@ -80,7 +80,7 @@ final class SuccessorMonitor {
                 (member, by) -> presence(member, by)
                         .thenCompose(presence ->
                                 consider(witnesses, member, presence, patience).thenApply(done -> presence)),
-                presence -> presence.isOf(members.formation()) && presence.hasLeader());
+                presence -> presence.identity().isOf(members.formation()) && presence.hasLeader());
     }
 
     private CompletableFuture<Presence> presence(Member of, Deadline deadline) {

@@ -120,7 +120,7 @@ final class Survey {
     private void collectReports(Map<Member, Presence> present) {
         List<Member> ofFormation = new ArrayList<>();
         present.forEach((member, presence) -> {
-            if (presence.isOf(own)) {
+            if (presence.identity().isOf(own)) {
                 ofFormation.add(member);
             } else if (own.hasFounder(presence.identity().instance())) {
                 starting.add(member.id()); // it has not heard of this formation yet

@@ -23,7 +23,7 @@ record Witnesses(Formation own, String instance, Membership known) {
     @Nullable Formation successor(Map<Member, Presence> answers) {
         Set<String> removed = new HashSet<>(known.removed());
         answers.values().stream()
-                .filter(presence -> presence.isOf(own)) // this node may have missed a removal
+                .filter(presence -> presence.identity().isOf(own)) // this node may have missed a removal
                 .forEach(presence -> removed.addAll(presence.removed()));
         for (Map.Entry<Member, Presence> answer : answers.entrySet()) {
             Formation claimed = answer.getValue().successorOf(own, instance);
