@@ -18,6 +18,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,6 +37,7 @@ class JRaftLogStorageTest {
 
     private final ManualScheduler clock = new ManualScheduler();
     private final DiskHealth health = new DiskHealth(clock);
+    private final CommitIndexAdvancer commit = new CommitIndexAdvancer();
     private ConfigurationManager configurations = new ConfigurationManager();
 
     @Test
@@ -179,9 +181,24 @@ class JRaftLogStorageTest {
         again.shutdown();
     }
 
+    @Test
+    void when_oneAppendHasTwoTerms_then_onlyEntriesOfTheNewestMatchAReadIndex() {
+        List<Long> raised = new ArrayList<>();
+        commit.started(raised::add);
+        LogEntry older = entry(1);
+        older.setId(new LogId(1, 6));
+        LogStorage log = open();
+        log.appendEntries(List.of(older, entry(2), entry(3)));
+        for (long index = 1; index <= 4; index++) {
+            commit.committed(new ReadIndex(index, 7));
+        }
+        assertEquals(List.of(2L, 3L), raised);
+        log.shutdown();
+    }
+
     private JRaftLogStorage open() {
         JRaftLogStorage log =
-                new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), new CommitIndexAdvancer(), health);
+                new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), commit, health);
         configurations = new ConfigurationManager();
         assertTrue(log.init(options()));
         return log;
