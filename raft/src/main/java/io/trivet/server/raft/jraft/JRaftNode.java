@@ -2,6 +2,7 @@ package io.trivet.server.raft.jraft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
@@ -183,9 +184,13 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
         return pending.future();
     }
 
-    /** JRaft may report a failure twice; the first report counts. */
     @Override
     public CompletableFuture<Boolean> confirmLeadership() {
+        return confirmLeadership(node);
+    }
+
+    /** JRaft may report a failure twice; the first report counts. */
+    static CompletableFuture<Boolean> confirmLeadership(Node node) {
         CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
         try {
             node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_TIMER) {
