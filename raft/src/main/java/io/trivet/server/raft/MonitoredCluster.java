@@ -16,21 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node's cluster, for its {@link DiskMonitor}. Thread-safe; nothing blocks. */
-final class MonitoredCluster implements DiskMonitor.Cluster {
+record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage storage, Duration electionTimeout) implements DiskMonitor.Cluster {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
-
-    private final RaftContext context;
-    private final ClusterAdmin admin;
-    private final RaftStorage storage;
-    private final Duration electionTimeout;
-
-    MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage storage, Duration electionTimeout) {
-        this.context = context;
-        this.admin = admin;
-        this.storage = storage;
-        this.electionTimeout = electionTimeout;
-    }
 
     @Override
     public boolean isLeader() {

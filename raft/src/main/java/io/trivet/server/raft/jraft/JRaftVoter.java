@@ -22,18 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** JRaft's node as a {@link Voter}. */
-final class JRaftVoter implements Voter {
-    private final NodeImpl node;
-    private final JRaftNode adapter;
-    private final RaftStorage storage;
-    private final LeaderConnection connection;
-
-    JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderConnection connection) {
-        this.node = node;
-        this.adapter = adapter;
-        this.storage = storage;
-        this.connection = connection;
-    }
+record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderConnection connection) implements Voter {
 
     @Override
     public Address self() {

@@ -15,20 +15,10 @@ import org.jspecify.annotations.Nullable;
  * one, which is all that its answer to a heartbeat would show. The leader, if still in that term too, is the second
  * voter, and two of two or three voters are a majority. A follower sends its term along when it asks for the read
  * index, so its own request is the confirmation.
+ *
+ * @param self this node's instance
  */
-final class Confirmations {
-    private final String self;
-    private final Leadership leadership;
-    private final VoterReconciler reconciler;
-    private final LogState log;
-
-    /** @param self this node's instance */
-    Confirmations(String self, Leadership leadership, VoterReconciler reconciler, LogState log) {
-        this.self = self;
-        this.leadership = leadership;
-        this.reconciler = reconciler;
-        this.log = log;
-    }
+record Confirmations(String self, Leadership leadership, VoterReconciler reconciler, LogState log) {
 
     /** This node's instance and term. */
     public Confirmation own() {

@@ -24,37 +24,12 @@ import java.util.function.Consumer;
  *
  * <p>JRaft has such a request too, but it passes through a queue, JRaft's lock and a thread pool, and the leader runs a
  * heartbeat round for each.
+ *
+ * @param commitIndexAdvancer receives the commit index that the leader sends
+ * @param appliedIndexes waits for an applied index of this node's store
+ * @param timeout after which a round without an answer has failed
  */
-final class FollowerRound implements ReadRound.Follower {
-    private final Scheduler scheduler;
-    private final Confirmations confirmations;
-    private final Members members;
-    private final PeerTransport transport;
-    private final CommitIndexAdvancer commitIndexAdvancer;
-    private final AppliedWaiters appliedIndexes;
-    private final Duration timeout;
-
-    /**
-     * @param commitIndexAdvancer receives the commit index that the leader sends
-     * @param appliedIndexes waits for an applied index of this node's store
-     * @param timeout after which a round without an answer has failed
-     */
-    FollowerRound(
-            Scheduler scheduler,
-            Confirmations confirmations,
-            Members members,
-            PeerTransport transport,
-            CommitIndexAdvancer commitIndexAdvancer,
-            AppliedWaiters appliedIndexes,
-            Duration timeout) {
-        this.scheduler = scheduler;
-        this.confirmations = confirmations;
-        this.members = members;
-        this.transport = transport;
-        this.commitIndexAdvancer = commitIndexAdvancer;
-        this.appliedIndexes = appliedIndexes;
-        this.timeout = timeout;
-    }
+record FollowerRound(Scheduler scheduler, Confirmations confirmations, Members members, PeerTransport transport, CommitIndexAdvancer commitIndexAdvancer, AppliedWaiters appliedIndexes, Duration timeout) implements ReadRound.Follower {
 
     @Override
     public void start(Address leader, Consumer<Result> done) {

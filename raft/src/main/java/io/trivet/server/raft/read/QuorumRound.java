@@ -12,20 +12,10 @@ import java.util.function.Consumer;
 /**
  * A leader's round by JRaft's read index in its safe mode: JRaft confirms with a majority that this node still leads, and
  * applies up to its commit index. Thread-safe.
+ *
+ * @param timeout after which a round without an answer has failed
  */
-final class QuorumRound implements ReadBarrier.Round {
-    private final Scheduler scheduler;
-    private final RaftNode node;
-    private final Leadership leadership;
-    private final Duration timeout;
-
-    /** @param timeout after which a round without an answer has failed */
-    QuorumRound(Scheduler scheduler, RaftNode node, Leadership leadership, Duration timeout) {
-        this.scheduler = scheduler;
-        this.node = node;
-        this.leadership = leadership;
-        this.timeout = timeout;
-    }
+record QuorumRound(Scheduler scheduler, RaftNode node, Leadership leadership, Duration timeout) implements ReadBarrier.Round {
 
     /** JRaft may report nothing at all when it shuts down. */
     @Override

@@ -15,17 +15,11 @@ import org.slf4j.LoggerFactory;
  * The files of this node's last snapshot, which a download need not fetch. If the leader has sent that snapshot, its
  * next one has most of them too. Nothing changes a file of a snapshot, so two snapshots can share it. Immutable.
  */
-final class OwnSnapshot {
+record OwnSnapshot(Map<String, Path> byDigest) {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.OwnSnapshot");
 
     /** Of a node that has none. */
     static final OwnSnapshot NONE = new OwnSnapshot(Map.of());
-
-    private final Map<String, Path> byDigest;
-
-    private OwnSnapshot(Map<String, Path> byDigest) {
-        this.byDigest = byDigest;
-    }
 
     /** Reads the manifest of a checkpoint; {@link #NONE} if that fails. */
     static OwnSnapshot in(Path checkpoint) {

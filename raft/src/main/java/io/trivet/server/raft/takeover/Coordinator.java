@@ -20,30 +20,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the node does that an operator asks: it surveys the members, and has the source decide. Used by one thread, which it blocks. */
-final class Coordinator {
-    private final Scheduler scheduler;
-    private final DataFolder folder;
-    private final Members members;
-    private final Supplier<Membership> known;
-    private final TakeoverCalls calls;
-    private final Succession succession;
-
-    /** @param known the members as this node's log has them */
-    Coordinator(
-            Scheduler scheduler,
-            DataFolder folder,
-            Members members,
-            Supplier<Membership> known,
-            TakeoverCalls calls,
-            Succession succession) {
-        this.known = known;
-        this.scheduler = scheduler;
-        this.folder = folder;
-        this.members = members;
-        this.calls = calls;
-        this.succession = succession;
-    }
+/**
+ * What the node does that an operator asks: it surveys the members, and has the source decide. Used by one thread, which it blocks.
+ *
+ * @param known the members as this node's log has them
+ */
+record Coordinator(Scheduler scheduler, DataFolder folder, Members members, Supplier<Membership> known, TakeoverCalls calls, Succession succession) {
 
     /**
      * @param lost as in {@link TakeoverPlan#make}

@@ -19,31 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * missed the news. So a node asks at its start, while it has no leader, and whenever a member does not answer it. Thread-safe; nothing
  * blocks.
  */
-final class SuccessorMonitor {
+record SuccessorMonitor(Scheduler scheduler, String self, Members members, PeerTransport transport, TakeoverCalls calls, Succession succession) {
 
     static final Duration INTERVAL = Duration.ofMillis(500);
-
-    private final Scheduler scheduler;
-    private final String self;
-    private final Members members;
-    private final PeerTransport transport;
-    private final TakeoverCalls calls;
-    private final Succession succession;
-
-    SuccessorMonitor(
-            Scheduler scheduler,
-            String self,
-            Members members,
-            PeerTransport transport,
-            TakeoverCalls calls,
-            Succession succession) {
-        this.scheduler = scheduler;
-        this.self = self;
-        this.members = members;
-        this.transport = transport;
-        this.calls = calls;
-        this.succession = succession;
-    }
 
     /**
      * Runs at the {@link #INTERVAL}.

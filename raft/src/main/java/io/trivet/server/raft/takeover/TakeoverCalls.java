@@ -19,8 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests of a takeover to members, this node among them. Thread-safe; nothing blocks. */
-final class TakeoverCalls {
+/**
+ * Sends the requests of a takeover to members, this node among them. Thread-safe; nothing blocks.
+ *
+ * @param here answers for this node, which may not reach its own address from behind NAT
+ */
+record TakeoverCalls(Scheduler scheduler, Transport transport, Address self, BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
     /** For an answer that needs no disk. A member that is silent for so long counts as lost. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -30,23 +34,6 @@ final class TakeoverCalls {
     /** {@link PeerTransport#ask} in a node. */
     interface Transport {
         CompletableFuture<PeerResponse> ask(Address to, Kind kind, byte[] body, Deadline deadline);
-    }
-
-    private final Scheduler scheduler;
-    private final Transport transport;
-    private final Address self;
-    private final BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here;
-
-    /** @param here answers for this node, which may not reach its own address from behind NAT */
-    TakeoverCalls(
-            Scheduler scheduler,
-            Transport transport,
-            Address self,
-            BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
-        this.scheduler = scheduler;
-        this.transport = transport;
-        this.self = self;
-        this.here = here;
     }
 
     /** Fails when the node does not respond in time, is of an earlier release, or of another cluster. */

@@ -21,17 +21,9 @@ import java.util.stream.IntStream;
  * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Other writes
  * continue. So do locks: they expire, and a client that has waited for one asks again to get it. Thread-safe.
  */
-final class SpaceGate {
+record SpaceGate(ClusterSpace space, Store store) {
     /** To compact more revisions takes long, and is done in steps elsewhere. */
     private static final int MAX_COMPACTED = 2_000;
-
-    private final ClusterSpace space;
-    private final Store store;
-
-    SpaceGate(ClusterSpace space, Store store) {
-        this.space = space;
-        this.store = store;
-    }
 
     /**
      * Appends the commands that are allowed.
