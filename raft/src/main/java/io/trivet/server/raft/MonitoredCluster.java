@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node's cluster, for its {@link DiskMonitor}. Thread-safe; nothing blocks. */
-record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage storage, Duration electionTimeout) implements DiskMonitor.Cluster {
+record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage storage, Duration electionTimeout)
+        implements DiskMonitor.Cluster {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 

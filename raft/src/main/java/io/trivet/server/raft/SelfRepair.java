@@ -151,8 +151,7 @@ public final class SelfRepair {
         }
     }
 
-    private @Nullable Repair repeat(Rebuild rebuild, Standing standing)
-            throws IOException, InterruptedException {
+    private @Nullable Repair repeat(Rebuild rebuild, Standing standing) throws IOException, InterruptedException {
         Set<String> logged = new HashSet<>();
         Duration pause = FIRST_PAUSE;
         Deadline patience = Deadline.after(PATIENCE, scheduler);

@@ -113,5 +113,4 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
                         .setGranted(false)
                         .build());
     }
-
 }

@@ -29,7 +29,15 @@ import java.util.function.Consumer;
  * @param appliedIndexes waits for an applied index of this node's store
  * @param timeout after which a round without an answer has failed
  */
-record FollowerRound(Scheduler scheduler, Confirmations confirmations, Members members, PeerTransport transport, CommitIndexAdvancer commitIndexAdvancer, AppliedWaiters appliedIndexes, Duration timeout) implements ReadRound.Follower {
+record FollowerRound(
+        Scheduler scheduler,
+        Confirmations confirmations,
+        Members members,
+        PeerTransport transport,
+        CommitIndexAdvancer commitIndexAdvancer,
+        AppliedWaiters appliedIndexes,
+        Duration timeout)
+        implements ReadRound.Follower {
 
     @Override
     public void start(Address leader, Consumer<Result> done) {

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  *
  * @param timeout after which a round without an answer has failed
  */
-record QuorumRound(Scheduler scheduler, RaftNode node, Leadership leadership, Duration timeout) implements ReadBarrier.Round {
+record QuorumRound(Scheduler scheduler, RaftNode node, Leadership leadership, Duration timeout)
+        implements ReadBarrier.Round {
 
     /** JRaft may report nothing at all when it shuts down. */
     @Override

@@ -84,12 +84,7 @@ public final class Reads {
                 config.readRoundTimeout());
         QuorumRound quorumRound = new QuorumRound(scheduler, node, context.leadership(), config.readRoundTimeout());
         ReadRound round = new ReadRound(
-                scheduler,
-                node, raftState, followerRound,
-                leaderRound,
-                quorumRound,
-                stopped,
-                config.electionTimeout());
+                scheduler, node, raftState, followerRound, leaderRound, quorumRound, stopped, config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
         barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon);
         CommitProbe commitProbe = new CommitProbe(node, store, storage, barrier, config.readRoundTimeout(), timer);

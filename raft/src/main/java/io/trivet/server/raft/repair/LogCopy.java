@@ -2,8 +2,8 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.storage.EntryCodec.Copy;
 import io.trivet.server.raft.storage.EntryCodec;
+import io.trivet.server.raft.storage.EntryCodec.Copy;
 import io.trivet.server.raft.storage.NewRaftDirectory;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -79,7 +79,13 @@ public final class Rebuild implements Closeable {
     private @Nullable Prepared prepared;
 
     /** Reads what is left of the node's data. */
-    public Rebuild(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, Inspection files, KnownMembers known)
+    public Rebuild(
+            Scheduler scheduler,
+            NodeConfig config,
+            DataFolder folder,
+            PeerTransport transport,
+            Inspection files,
+            KnownMembers known)
             throws IOException {
         this.scheduler = scheduler;
         this.config = config;

@@ -25,7 +25,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param known the members as this node's log has them
  */
-record Coordinator(Scheduler scheduler, DataFolder folder, Members members, Supplier<Membership> known, TakeoverCalls calls, Succession succession) {
+record Coordinator(
+        Scheduler scheduler,
+        DataFolder folder,
+        Members members,
+        Supplier<Membership> known,
+        TakeoverCalls calls,
+        Succession succession) {
 
     /**
      * @param lost as in {@link TakeoverPlan#make}

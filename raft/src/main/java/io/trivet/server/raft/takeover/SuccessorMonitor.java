@@ -19,7 +19,13 @@ import java.util.concurrent.CompletableFuture;
  * missed the news. So a node asks at its start, while it has no leader, and whenever a member does not answer it. Thread-safe; nothing
  * blocks.
  */
-record SuccessorMonitor(Scheduler scheduler, String self, Members members, PeerTransport transport, TakeoverCalls calls, Succession succession) {
+record SuccessorMonitor(
+        Scheduler scheduler,
+        String self,
+        Members members,
+        PeerTransport transport,
+        TakeoverCalls calls,
+        Succession succession) {
 
     static final Duration INTERVAL = Duration.ofMillis(500);
 

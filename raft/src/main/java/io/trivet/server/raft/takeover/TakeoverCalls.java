@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param here answers for this node, which may not reach its own address from behind NAT
  */
-record TakeoverCalls(Scheduler scheduler, Transport transport, Address self, BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
+record TakeoverCalls(
+        Scheduler scheduler,
+        Transport transport,
+        Address self,
+        BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
     /** For an answer that needs no disk. A member that is silent for so long counts as lost. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 

@@ -38,7 +38,12 @@ public final class TestMembers implements AutoCloseable {
     /** Has a member answer at an address where nobody listens. */
     public RpcServer serve(Address address, Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         JRaftRpcServer server = new JRaftRpcServer(
-                SystemScheduler.INSTANCE, threads, address, null, new LeaderConnection(SystemScheduler.INSTANCE), handler);
+                SystemScheduler.INSTANCE,
+                threads,
+                address,
+                null,
+                new LeaderConnection(SystemScheduler.INSTANCE),
+                handler);
         assertTrue(server.init(null));
         servers.add(server);
         return server;

@@ -197,8 +197,7 @@ class JRaftLogStorageTest {
     }
 
     private JRaftLogStorage open() {
-        JRaftLogStorage log =
-                new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), commit, health);
+        JRaftLogStorage log = new JRaftLogStorage(clock, folder, new WriteMetrics(new Metrics()), commit, health);
         configurations = new ConfigurationManager();
         assertTrue(log.init(options()));
         return log;
