@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -17,13 +18,15 @@ class JRaftNodeTest {
     private final List<ReadIndexClosure> asked = new ArrayList<>();
     private final List<Boolean> results = new ArrayList<>();
 
-    private void confirm(Consumer<ReadIndexClosure> readIndex) {
+    private CompletableFuture<Boolean> confirm(Consumer<ReadIndexClosure> readIndex) {
         Node node = (Node) Proxy.newProxyInstance(
                 Node.class.getClassLoader(), new Class<?>[] {Node.class}, (proxy, method, arguments) -> {
                     readIndex.accept((ReadIndexClosure) arguments[1]);
                     return null;
                 });
-        JRaftNode.confirmLeadership(node).thenAccept(results::add);
+        CompletableFuture<Boolean> confirmed = JRaftNode.confirmLeadership(node);
+        confirmed.thenAccept(results::add);
+        return confirmed;
     }
 
     /** Past the closure's own guard against a second call. */
@@ -41,10 +44,12 @@ class JRaftNodeTest {
 
     @Test
     void when_jraftReportsAFailureTwice_then_roundReportsOnce() {
-        confirm(asked::add);
+        CompletableFuture<Boolean> confirmed = confirm(asked::add);
         report(new Status(RaftError.EAGAIN, "nothing committed in this term"));
         report(new Status(RaftError.ETIMEDOUT, "read-index request timeout"));
         assertEquals(List.of(false), results);
+        report(Status.OK());
+        assertEquals(false, confirmed.getNow(true), "the first report counts");
     }
 
     @Test
