@@ -1,33 +1,32 @@
 package io.trivet.bench.cluster;
 
 import io.trivet.testing.Poll;
-import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.client.KvClient;
 import io.trivet.torture.cluster.Namespaces;
 import io.trivet.torture.cluster.NodeAddress;
+import io.trivet.torture.cluster.Own;
 import io.trivet.torture.cluster.Tool;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd processes on free loopback ports, for comparison. Needs {@code etcd} and {@code etcdctl} on the path.
+ * etcd processes with default settings, for comparison. Needs {@code etcd} and {@code etcdctl} on the path.
  * Closing it kills them; so does the end of this JVM. Used by one thread, except for {@link #transactAsync}.
  */
-public final class EtcdCluster implements AutoCloseable {
+public final class EtcdCluster implements FailingCluster {
 
     private static final List<String> COMMANDS = List.of("etcd", "etcdctl");
     private static final Duration PROBE = Duration.ofSeconds(2);
@@ -37,14 +36,13 @@ public final class EtcdCluster implements AutoCloseable {
     private static final String QUOTA_BYTES = Long.toString(8L << 30);
 
     private final Path folder;
-    private final HttpClient http;
+    private final HttpClient http = KvClient.httpClient(Runnable::run);
     private final List<NodeAddress> members;
     private final @Nullable Namespaces namespaces;
     private final ProcessGroup processes = new ProcessGroup("etcd");
 
-    private EtcdCluster(Path folder, HttpClient http, List<NodeAddress> members, @Nullable Namespaces namespaces) {
+    private EtcdCluster(Path folder, List<NodeAddress> members, @Nullable Namespaces namespaces) {
         this.folder = folder;
-        this.http = http;
         this.members = members;
         this.namespaces = namespaces;
     }
@@ -61,30 +59,24 @@ public final class EtcdCluster implements AutoCloseable {
         }
     }
 
-    /** Creates an empty folder for a cluster of three below {@code parent}; starts nothing. */
-    public static EtcdCluster layOut(Path parent, String name, HttpClient http) {
-        return layOut(parent, name, 3, http);
+    /** Creates an empty directory below {@code parent} for members on free loopback ports; starts nothing. */
+    public static EtcdCluster layOut(Path parent, String name, int members) {
+        return new EtcdCluster(ProcessGroup.emptyDirectory(parent, name), NodeAddress.onLoopback(members), null);
     }
 
-    /** As {@link #layOut(Path, String, HttpClient)}, with as many members. */
-    public static EtcdCluster layOut(Path parent, String name, int members, HttpClient http) {
-        return new EtcdCluster(emptied(parent, name), http, NodeAddress.onLoopback(members), null);
+    /** Starts three members, each in a network namespace if the machine permits it. {@link #isolate} needs that. */
+    public static EtcdCluster startApart(Path parent) {
+        Path folder = ProcessGroup.emptyDirectory(parent, "etcd");
+        Namespaces namespaces = Own.NETWORK.missing().isEmpty() ? Namespaces.create(3) : null;
+        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(3) : namespaces.members();
+        EtcdCluster cluster = new EtcdCluster(folder, members, namespaces);
+        cluster.startAll();
+        return cluster;
     }
 
-    /** As {@link #layOut(Path, String, HttpClient)}, with a member in each of the namespaces. */
-    public static EtcdCluster layOut(Path parent, String name, Namespaces namespaces, HttpClient http) {
-        return new EtcdCluster(emptied(parent, name), http, namespaces.members(), namespaces);
-    }
-
-    private static Path emptied(Path parent, String name) {
-        Path folder = parent.toAbsolutePath().resolve(name);
-        try {
-            LocalCluster.deleteTree(folder);
-            Files.createDirectories(folder);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return folder;
+    @Override
+    public String name() {
+        return "etcd";
     }
 
     /** Starts every member; does not wait until they serve. */
@@ -94,7 +86,7 @@ public final class EtcdCluster implements AutoCloseable {
         }
     }
 
-    /** Starts one member, once an earlier process of it has ended; does not wait until it serves. */
+    @Override
     public void start(int number) {
         NodeAddress member = members.get(number);
         List<String> command = new ArrayList<>(namespaces == null ? List.of() : namespaces.prefix(number));
@@ -107,12 +99,22 @@ public final class EtcdCluster implements AutoCloseable {
         processes.start(member.id(), command, folder.resolve(member.id() + ".log"));
     }
 
-    /** The process of a member. */
+    @Override
     public ProcessHandle process(int number) {
         return processes.get(members.get(number).id());
     }
 
-    /** The addresses of the members for clients. */
+    @Override
+    public void isolate(int member) {
+        Objects.requireNonNull(namespaces).isolate(member);
+    }
+
+    @Override
+    public void reconnect() {
+        Objects.requireNonNull(namespaces).reconnect();
+    }
+
+    @Override
     public List<URI> endpoints() {
         return members.stream().map(member -> URI.create(client(member))).toList();
     }
@@ -168,14 +170,12 @@ public final class EtcdCluster implements AutoCloseable {
         return etcdctl(words);
     }
 
-    /** How many members there are. */
-    public int size() {
-        return members.size();
-    }
-
     @Override
     public void close() {
         processes.close();
+        if (namespaces != null) {
+            namespaces.close();
+        }
     }
 
     private static Tool etcdctl(List<String> words) {

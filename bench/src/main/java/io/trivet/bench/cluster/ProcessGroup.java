@@ -1,7 +1,9 @@
 package io.trivet.bench.cluster;
 
+import io.trivet.torture.cluster.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,17 @@ public final class ProcessGroup implements AutoCloseable {
     public ProcessGroup(String name) {
         this.shutdownHook = new Thread(this::killAll, "kill-" + name);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
+    }
+
+    /** Creates a directory for a group's files, and deletes what an earlier group has left there. */
+    public static Path emptyDirectory(Path parent, String name) {
+        Path directory = parent.toAbsolutePath().resolve(name);
+        try {
+            LocalCluster.deleteTree(directory);
+            return Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Starts a process, once an earlier one of this name has ended; its output is appended to {@code log}. */

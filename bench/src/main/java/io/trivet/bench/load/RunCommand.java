@@ -1,6 +1,5 @@
 package io.trivet.bench.load;
 
-import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Generator;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
@@ -101,7 +100,7 @@ final class RunCommand extends Measurement {
         Ledger ledger = new Ledger(keyspace);
         Measured measured;
         try (Target target = target();
-                Generator generator = generator(target, ledger)) {
+                Generator generator = new Generator(target.connector(isLinearizable()), clients, ledger, isLinearizable())) {
             LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
             out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
             measured = Measured.of(
@@ -118,13 +117,6 @@ final class RunCommand extends Measurement {
 
     private Target target() {
         return endpoints.isEmpty() ? TrivetCluster.start(report(), tls) : new TrivetEndpoints(endpoints);
-    }
-
-    private Generator generator(Target target, Ledger ledger) {
-        boolean linearizable = isLinearizable();
-        Connector connector =
-                target.interfaces(linearizable).values().iterator().next();
-        return new Generator(connector, clients, ledger, linearizable);
     }
 
     private boolean isLinearizable() {

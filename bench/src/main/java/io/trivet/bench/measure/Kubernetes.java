@@ -3,8 +3,8 @@ package io.trivet.bench.measure;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.cluster.ApiServer;
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.bench.load.etcd.EtcdTarget;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.system.EtcdTarget;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.torture.cluster.Signal;
@@ -70,7 +70,7 @@ final class Kubernetes {
     }
 
     private void turn() throws IOException {
-        store.processes().values().forEach(Signal.CONT::send);
+        store.send(Signal.CONT);
         store.awaitReady();
         Signal.CONT.send(server.pid());
         server.awaitReady();
@@ -81,7 +81,7 @@ final class Kubernetes {
         time("delete all", 1, "--request", "DELETE");
         requireObjects(0);
         Signal.STOP.send(server.pid());
-        store.processes().values().forEach(Signal.STOP::send);
+        store.send(Signal.STOP);
     }
 
     private void time(String step, int requests, String... options) {

@@ -1,14 +1,12 @@
 package io.trivet.bench.measure;
 
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.torture.client.KvClient;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.workload.DataSet;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +14,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -116,10 +112,8 @@ final class RoundTrip {
     private static void etcd() throws IOException {
         Path file = FOLDER.resolve("etcd.backup");
         Files.deleteIfExists(file);
-        ExecutorService threads = Executors.newFixedThreadPool(2);
-        HttpClient http = KvClient.httpClient(threads);
-        try (EtcdCluster cluster = EtcdCluster.layOut(FOLDER, "etcd", http);
-                EtcdCluster restored = EtcdCluster.layOut(FOLDER, "etcd-restored", http)) {
+        try (EtcdCluster cluster = EtcdCluster.layOut(FOLDER, "etcd", 3);
+                EtcdCluster restored = EtcdCluster.layOut(FOLDER, "etcd-restored", 3)) {
             cluster.startAll();
             cluster.awaitHealthy(LIMIT);
             report("etcd", "load, transactions of " + PUTS_A_TRANSACTION, load(cluster), DATA.bytes());
@@ -128,13 +122,11 @@ final class RoundTrip {
             report("etcd", "etcdctl snapshot save", cluster.save(file).took(), Files.size(file));
             cluster.killAll();
             Duration took = Duration.ZERO;
-            for (int i = 0; i < restored.size(); i++) {
+            for (int i = 0; i < restored.endpoints().size(); i++) {
                 took = took.plus(restored.restore(file, i).took());
             }
             report("etcd", "etcdctl snapshot restore, three in a row", took, 3 * Files.size(file));
             report("etcd", "start until all are healthy", start(restored), 0);
-        } finally {
-            threads.shutdownNow();
         }
         Files.delete(file);
     }

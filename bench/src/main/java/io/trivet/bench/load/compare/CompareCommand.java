@@ -2,7 +2,6 @@ package io.trivet.bench.load.compare;
 
 import io.trivet.bench.load.compare.Comparison.Figures;
 import io.trivet.bench.load.constant.ConstantTarget;
-import io.trivet.bench.load.etcd.TrivetByGrpc;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.measure.Measured;
 import io.trivet.bench.load.measure.Measurement;
@@ -120,8 +119,7 @@ public final class CompareCommand extends Measurement {
     private void start() {
         Keyspace keyspace = new Keyspace(keys, valueBytes);
         TrivetCluster ours = TrivetCluster.start(report(), false);
-        boolean byGrpc = peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
-        enter(byGrpc ? new TrivetByGrpc(ours) : ours, keyspace);
+        enter(ours, keyspace);
         for (Peer peer : peers) {
             enter(peer.start(report()), keyspace);
         }
@@ -160,10 +158,11 @@ public final class CompareCommand extends Measurement {
 
     /** Measures each system that takes part in a contest. */
     private Map<String, Measured> measure(Contest contest, Duration warmUp, Duration length) {
+        boolean byGrpc = peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
         Map<String, Measured> measured = new TreeMap<>();
         for (Contender contender : contenders) {
             if (contest.includes(contender.target())) {
-                measured.putAll(contender.measure(contest, warmUp, length));
+                measured.putAll(contender.measure(contest, byGrpc, warmUp, length));
             }
         }
         return measured;

@@ -7,6 +7,7 @@ import io.trivet.bench.load.generator.Ledger;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Schedule;
 import io.trivet.bench.load.measure.Measured;
+import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.system.Target;
 import io.trivet.torture.cluster.Signal;
 import java.time.Duration;
@@ -70,19 +71,23 @@ final class Contender implements AutoCloseable {
 
     private void fill(Ledger ledger) {
         boolean many = target.takes(Mix.TXN);
-        Connector connector = target.interfaces(true).values().iterator().next();
+        Connector connector = target.connector(true);
         try (Generator generator = new Generator(connector, many ? FILLERS_OF_MANY : FILLERS, ledger, true)) {
             generator.fill(many ? ledger.keyspace().atOnce() : 1, second -> {});
         }
     }
 
-    /** Measures each of its interfaces once; the result has their names. */
-    Map<String, Measured> measure(Contest contest, Duration warmUp, Duration length) {
+    /** Measures each of its interfaces once, gRPC only if asked to; the result has their names. */
+    Map<String, Measured> measure(Contest contest, boolean byGrpc, Duration warmUp, Duration length) {
         Ledger ledger = ledger(contest);
         target.send(Signal.CONT);
         target.awaitReady();
         Map<String, Measured> measured = new TreeMap<>();
-        contest.interfaces(target, ledger).forEach((name, connector) -> {
+        Map<String, Connector> interfaces = new LinkedHashMap<>(contest.interfaces(target, ledger));
+        if (!byGrpc) {
+            interfaces.remove(GrpcTarget.GRPC);
+        }
+        interfaces.forEach((name, connector) -> {
             try (Generator generator = new Generator(connector, contest.clients(), ledger, contest.linearizable())) {
                 measured.put(
                         target.name() + ", " + name,

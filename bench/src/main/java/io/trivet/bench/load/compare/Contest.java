@@ -1,12 +1,12 @@
 package io.trivet.bench.load.compare;
 
-import io.trivet.bench.load.etcd.GrpcTarget;
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.kubernetes.KubernetesLoad;
+import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.system.Target;
 import java.util.Iterator;
 import java.util.Locale;
@@ -74,7 +74,7 @@ record Contest(String workload, int clients) {
     /** The interfaces that are measured of a system that takes part, by name. */
     Map<String, Connector> interfaces(Target target, Ledger ledger) {
         return target instanceof GrpcTarget system && needsGrpc()
-                ? Map.of("gRPC", kubernetes().orElseThrow().connector(system.channels(), ledger))
+                ? Map.of(GrpcTarget.GRPC, kubernetes().orElseThrow().connector(system.channels(), ledger))
                 : target.interfaces(linearizable());
     }
 

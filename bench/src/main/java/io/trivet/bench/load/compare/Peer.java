@@ -1,7 +1,7 @@
 package io.trivet.bench.load.compare;
 
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.bench.load.etcd.EtcdTarget;
+import io.trivet.bench.load.system.EtcdTarget;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.zookeeper.ZooKeeperTarget;
 import java.nio.file.Path;
@@ -33,3 +33,4 @@ enum Peer {
         };
     }
 }
+

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** etcd's JSON gateway, over one connection to one member. */
-final class EtcdGateway implements Connection {
+public final class EtcdGateway implements Connection {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -28,7 +28,7 @@ final class EtcdGateway implements Connection {
     private final Requests requests;
     private final String range;
 
-    EtcdGateway(EventLoop loop, URI member, boolean linearizable) {
+    public EtcdGateway(EventLoop loop, URI member, boolean linearizable) {
         this.range = linearizable ? "\"}" : "\",\"serializable\":true}";
         this.http = new HttpConnection(loop, member);
         this.requests = new Requests(member);

@@ -1,6 +1,14 @@
 package io.trivet.bench.load.etcd;
 
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -10,6 +18,7 @@ import io.trivet.bench.load.generator.Shared;
 import java.net.URI;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** The gRPC connections to the members of a cluster. All clients of a member share one, which costs both sides the least. */
 public final class GrpcChannels {
@@ -39,6 +48,40 @@ public final class GrpcChannels {
     /** Says that a client does not need its connection any more. */
     public void release(EventLoop loop, int client) {
         channels.release(route(loop, client));
+    }
+
+    /**
+     * Begins a watch on a stream of its own, over the connection to a client's member.
+     *
+     * @param answers receives each answer, on the event loop thread
+     * @param ended receives one sentence that says why the watch has ended, also when its client has ended it
+     * @return ends the watch, and releases the connection
+     */
+    public Runnable watch(
+            EventLoop loop, int client, WatchCreateRequest request, Consumer<WatchResponse> answers, Consumer<String> ended) {
+        ClientCall<WatchRequest, WatchResponse> call = acquire(loop, client).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        ClientCall.Listener<WatchResponse> listener = new ClientCall.Listener<>() {
+            @Override
+            public void onMessage(WatchResponse response) {
+                if (response.getCanceled()) {
+                    ended.accept("the watch was ended: " + response.getCancelReason());
+                }
+                answers.accept(response);
+                call.request(1);
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                ended.accept("the watch was ended: " + status);
+            }
+        };
+        call.start(listener, new Metadata());
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+        call.request(1);
+        return () -> {
+            call.cancel("it is over", null);
+            release(loop, client);
+        };
     }
 
     private Route route(EventLoop loop, int client) {

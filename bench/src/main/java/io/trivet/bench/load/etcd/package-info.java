@@ -1,4 +1,4 @@
-/** etcd, for comparison, through both of its interfaces. */
+/** Clients of both interfaces of etcd's API. */
 @NullMarked
 package io.trivet.bench.load.etcd;
 

@@ -1,6 +1,7 @@
 package io.trivet.bench.load.failover;
 
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.measure.Spread;
 import io.trivet.testing.Poll;
@@ -88,7 +89,7 @@ public final class FailoverCommand extends Measurement {
         try {
             systems.add(new TrivetMembers(report()));
             if (peer != null) {
-                systems.add(new EtcdMembers(report()));
+                systems.add(EtcdCluster.startApart(report()));
             }
             systems.forEach(this::settle);
             if (share > 0) {

@@ -1,5 +1,6 @@
 package io.trivet.bench.load.failover;
 
+import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.torture.cluster.Signal;
 
 /** What happens to a leader. */
@@ -57,3 +58,4 @@ public enum Failure {
         return text;
     }
 }
+

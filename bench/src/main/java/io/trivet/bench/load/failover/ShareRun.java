@@ -1,5 +1,6 @@
 package io.trivet.bench.load.failover;
 
+import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.CpuShare;
 import java.time.Duration;
@@ -66,3 +67,4 @@ final class ShareRun {
         }
     }
 }
+

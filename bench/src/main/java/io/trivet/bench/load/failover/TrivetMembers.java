@@ -1,5 +1,6 @@
 package io.trivet.bench.load.failover;
 
+import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.Links;
 import io.trivet.torture.cluster.LocalCluster;
@@ -70,3 +71,4 @@ public final class TrivetMembers implements FailingCluster {
         cluster.close();
     }
 }
+

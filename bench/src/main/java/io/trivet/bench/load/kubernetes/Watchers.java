@@ -7,7 +7,6 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.netty.channel.EventLoop;
 import io.trivet.bench.load.etcd.GrpcChannels;
-import io.trivet.bench.load.etcd.GrpcWatch;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
 import java.util.ArrayList;
@@ -66,12 +65,7 @@ final class Watchers {
                 .build();
         for (int i = 0; i < COUNT; i++) {
             int watcher = i;
-            Runnable end = GrpcWatch.begin(
-                    channels.acquire(loop, i), request, answer -> watchers.told(watcher, answer), watchers::ended);
-            watchers.ends.add(() -> {
-                end.run();
-                channels.release(loop, watcher);
-            });
+            watchers.ends.add(channels.watch(loop, i, request, answer -> watchers.told(watcher, answer), watchers::ended));
         }
         try {
             if (!watchers.begun.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {

@@ -5,11 +5,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.bench.load.etcd.EtcdTarget;
-import io.trivet.bench.load.etcd.GrpcChannels;
 import io.trivet.bench.load.large.LargeStore.Figures;
 import io.trivet.bench.load.large.LargeStore.Plan;
 import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.system.EtcdTarget;
+import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.bench.load.system.TrivetEndpoints;
@@ -99,7 +99,11 @@ public final class LargeCommand extends Measurement {
         out.println(describe());
         EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("load", true));
         try {
-            start(group.next());
+            EventLoop loop = group.next();
+            enter(endpoints.isEmpty() ? TrivetCluster.start(report(), false) : new TrivetEndpoints(endpoints), loop);
+            if (peer != null) {
+                enter(EtcdTarget.start(report()), loop);
+            }
             out.print(LargeTable.head());
             Stream.of(Phase.values())
                     .filter(phase -> phase != Phase.CHURN || churn > 0)
@@ -116,31 +120,18 @@ public final class LargeCommand extends Measurement {
         }
     }
 
-    private void start(EventLoop loop) {
-        if (endpoints.isEmpty()) {
-            TrivetCluster own = TrivetCluster.start(report(), false);
-            enter(own, new GrpcChannels(own.endpoints()), loop);
-        } else {
-            enter(new TrivetEndpoints(endpoints), new GrpcChannels(endpoints), loop);
-        }
-        if (peer != null) {
-            EtcdTarget etcd = EtcdTarget.start(report());
-            enter(etcd, etcd.channels(), loop);
-        }
-    }
-
-    private void enter(Target target, GrpcChannels channels, EventLoop loop) {
+    private void enter(GrpcTarget target, EventLoop loop) {
         targets.add(target);
         target.awaitReady();
         long end = System.nanoTime() + settle.toNanos();
         while (System.nanoTime() - end < 0) {
-            try (LargeStore few = new LargeStore(target, channels, settling(), loop)) {
+            try (LargeStore few = new LargeStore(target, settling(), loop)) {
                 Stream.of(Phase.values()).forEach(phase -> turn(target, few, phase, 0));
                 few.clear();
             }
         }
         stores.put(
-                target, new LargeStore(target, channels, new Plan(objects, valueBytes, churn, rounds, length), loop));
+                target, new LargeStore(target, new Plan(objects, valueBytes, churn, rounds, length), loop));
         send(Signal.STOP, target);
     }
 

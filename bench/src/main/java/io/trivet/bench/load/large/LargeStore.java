@@ -1,8 +1,7 @@
 package io.trivet.bench.load.large;
 
 import io.netty.channel.EventLoop;
-import io.trivet.bench.load.etcd.GrpcChannels;
-import io.trivet.bench.load.system.Target;
+import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.torture.cluster.ProcessFigures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +23,7 @@ final class LargeStore implements AutoCloseable {
 
     private static final int MOST_CLIENTS = 64;
 
-    private final Target target;
-    private final GrpcChannels channels;
+    private final GrpcTarget target;
     private final Plan plan;
     private final EventLoop loop;
     private final Pods pods;
@@ -58,16 +56,15 @@ final class LargeStore implements AutoCloseable {
     record Plan(int objects, int valueBytes, int churn, int rounds, Duration length) {}
 
     /** Takes a system whose processes are running. */
-    LargeStore(Target target, GrpcChannels channels, Plan plan, EventLoop loop) {
+    LargeStore(GrpcTarget target, Plan plan, EventLoop loop) {
         this.target = target;
-        this.channels = channels;
         this.plan = plan;
         this.loop = loop;
         this.pods = new Pods(plan.objects(), plan.valueBytes());
         this.creations = shuffled(pods.count(), 1);
         this.updates = shuffled(Math.min(pods.count() / 2, MOST_UPDATES), 2);
         IntStream.range(0, MOST_CLIENTS)
-                .forEach(client -> clients.add(new PodClient(channels.acquire(loop, client), pods)));
+                .forEach(client -> clients.add(new PodClient(target.channels().acquire(loop, client), pods)));
         if (clients.get(0).counted().join() != 0) {
             throw new IllegalStateException(
                     target.name() + " has keys under " + Pods.START.toStringUtf8() + " already");
@@ -174,6 +171,6 @@ final class LargeStore implements AutoCloseable {
 
     @Override
     public void close() {
-        IntStream.range(0, clients.size()).forEach(client -> channels.release(loop, client));
+        IntStream.range(0, clients.size()).forEach(client -> target.channels().release(loop, client));
     }
 }

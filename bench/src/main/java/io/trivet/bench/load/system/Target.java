@@ -12,11 +12,16 @@ public interface Target extends AutoCloseable {
     String name();
 
     /**
-     * The interfaces of the system, by name.
+     * The interfaces of the system, by name, the usual one first.
      *
      * @param linearizable whether reads must show the last acknowledged write; otherwise they show a member's own data
      */
     Map<String, Connector> interfaces(boolean linearizable);
+
+    /** Its usual interface. */
+    default Connector connector(boolean linearizable) {
+        return interfaces(linearizable).values().iterator().next();
+    }
 
     /** Whether it can do the calls of a load. */
     default boolean takes(Mix mix) {

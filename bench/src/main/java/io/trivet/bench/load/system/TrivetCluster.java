@@ -1,21 +1,18 @@
 package io.trivet.bench.load.system;
 
-import io.trivet.bench.load.generator.Connector;
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** Three nodes with default settings, started on this machine. */
-public final class TrivetCluster implements Target {
+public final class TrivetCluster extends TrivetEndpoints {
 
     private static final int NODES = 3;
     private static final Duration START = Duration.ofSeconds(60);
@@ -24,12 +21,10 @@ public final class TrivetCluster implements Target {
     private static final Set<Integer> ANSWERED = Set.of(200, 404);
 
     private final LocalCluster cluster;
-    private final TrivetEndpoints endpoints;
 
     private TrivetCluster(LocalCluster cluster) {
+        super(cluster.nodes().stream().map(NodeProcess::http).toList());
         this.cluster = cluster;
-        this.endpoints = new TrivetEndpoints(
-                cluster.nodes().stream().map(NodeProcess::http).toList());
     }
 
     /**
@@ -59,21 +54,6 @@ public final class TrivetCluster implements Target {
             cluster.close();
             throw e;
         }
-    }
-
-    @Override
-    public String name() {
-        return endpoints.name();
-    }
-
-    @Override
-    public Map<String, Connector> interfaces(boolean linearizable) {
-        return endpoints.interfaces(linearizable);
-    }
-
-    /** The nodes' addresses for clients. */
-    public List<URI> endpoints() {
-        return endpoints.endpoints();
     }
 
     @Override

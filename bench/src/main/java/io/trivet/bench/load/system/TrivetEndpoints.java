@@ -4,16 +4,13 @@ import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.http.KvConnection;
 import io.trivet.torture.options.UsageException;
 import java.net.URI;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.ITypeConverter;
 
-/**
- * Nodes that are already running.
- *
- * @param endpoints their addresses; clients are spread over all of them
- */
-public record TrivetEndpoints(List<URI> endpoints) implements Target {
+/** Nodes that are already running. */
+public class TrivetEndpoints extends GrpcTarget {
     /** Parses a value of {@code --endpoints}. */
     public static final class Address implements ITypeConverter<URI> {
         @Override
@@ -32,6 +29,10 @@ public record TrivetEndpoints(List<URI> endpoints) implements Target {
         }
     }
 
+    public TrivetEndpoints(List<URI> endpoints) {
+        super(endpoints);
+    }
+
     @Override
     public String name() {
         return "trivet";
@@ -40,9 +41,10 @@ public record TrivetEndpoints(List<URI> endpoints) implements Target {
     @Override
     public Map<String, Connector> interfaces(boolean linearizable) {
         String consistency = linearizable ? "linearizable" : "stale";
-        return Map.of(
-                "HTTP",
-                (loop, client) -> new KvConnection(loop, endpoints.get(client % endpoints.size()), consistency));
+        Map<String, Connector> interfaces = new LinkedHashMap<>();
+        interfaces.put("HTTP", (loop, client) -> new KvConnection(loop, member(client), consistency));
+        interfaces.put(GRPC, channels().connector(linearizable));
+        return interfaces;
     }
 
     @Override

@@ -15,41 +15,18 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.trivet.bench.load.generator.Connector;
-import io.trivet.bench.load.system.Target;
-import io.trivet.bench.load.system.TrivetCluster;
+import io.trivet.bench.load.system.GrpcTarget;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
 
-/** Three nodes of Trivet, and server-sent events, a connection for each watcher. */
-final class TrivetWatches implements Watchable {
+/** Trivet's server-sent events, a connection for each watcher. */
+record TrivetWatches(GrpcTarget target) implements Watchable {
 
     private static final String REQUEST = "GET /v1/watch HTTP/1.1\r\nHost: bench\r\n\r\n";
 
-    private final TrivetCluster cluster;
-    private final List<URI> members;
-
-    TrivetWatches(Path folder) {
-        cluster = TrivetCluster.start(folder, false);
-        members = cluster.endpoints();
-    }
-
-    @Override
-    public Target target() {
-        return cluster;
-    }
-
-    @Override
-    public Connector writers() {
-        return Objects.requireNonNull(cluster.interfaces(true).get("HTTP"));
-    }
-
     @Override
     public Runnable watch(EventLoop loop, int watcher, WatchListener listener) {
-        URI member = members.get(watcher % members.size());
+        URI member = target.member(watcher);
         ChannelFuture connected = new Bootstrap()
                 .group(loop)
                 .channel(EpollSocketChannel.class)
@@ -69,11 +46,6 @@ final class TrivetWatches implements Watchable {
             }
         });
         return () -> connected.channel().close();
-    }
-
-    @Override
-    public void close() {
-        cluster.close();
     }
 
     /** Reads the answer of one watch. */

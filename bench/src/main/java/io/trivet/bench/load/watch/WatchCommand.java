@@ -4,6 +4,8 @@ import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.system.EtcdTarget;
+import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.bench.load.watch.WatchRun.Result;
 import io.trivet.bench.load.watch.WatchRun.WrongEventException;
 import io.trivet.torture.cluster.Signal;
@@ -72,10 +74,10 @@ public final class WatchCommand extends Measurement {
         out.println(describe());
         List<Watchable> systems = new ArrayList<>();
         try {
-            systems.add(new TrivetWatches(report()));
+            systems.add(new TrivetWatches(TrivetCluster.start(report(), false)));
             settle(systems.get(0));
             if (peer != null) {
-                systems.add(new EtcdWatches(report()));
+                systems.add(new EtcdWatches(EtcdTarget.start(report())));
                 settle(systems.get(1));
             }
             watchers.forEach(watchers -> compare(systems, watchers));
@@ -85,11 +87,12 @@ public final class WatchCommand extends Measurement {
             out.println("WRONG: " + e.getMessage());
             return false;
         } finally {
-            systems.forEach(Watchable::close);
+            systems.forEach(system -> system.target().close());
         }
     }
 
     private void settle(Watchable system) {
+        system.target().awaitReady();
         warmUp(system, SETTLING_WATCHERS, settle);
         system.target().send(Signal.STOP);
     }

@@ -62,7 +62,7 @@ final class WatchRun implements AutoCloseable {
     /** Opens the watches, and waits until all have begun. */
     WatchRun(Watchable system, int count, Keyspace keyspace) {
         waiting = count;
-        writers = new Writers(loop, system.writers(), keyspace, this::answered);
+        writers = new Writers(loop, system.target().connector(true), keyspace, this::answered);
         loop.execute(() -> {
             for (int i = 0; i < count; i++) {
                 watchers.add(new Watcher(system, i));

@@ -1,16 +1,12 @@
 package io.trivet.bench.load.watch;
 
 import io.netty.channel.EventLoop;
-import io.trivet.bench.load.generator.Connector;
-import io.trivet.bench.load.system.Target;
+import io.trivet.bench.load.system.GrpcTarget;
 
 /** A system whose changes can be watched, and the interface that is measured. */
-interface Watchable extends AutoCloseable {
+interface Watchable {
 
-    Target target();
-
-    /** Makes the connections of those who write. */
-    Connector writers();
+    GrpcTarget target();
 
     /**
      * Watches all keys, through the member that the watcher's number says.
@@ -19,7 +15,4 @@ interface Watchable extends AutoCloseable {
      * @return ends the watch, on the event loop thread
      */
     Runnable watch(EventLoop loop, int watcher, WatchListener listener);
-
-    @Override
-    void close();
 }

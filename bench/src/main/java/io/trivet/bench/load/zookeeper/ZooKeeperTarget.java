@@ -1,38 +1,82 @@
 package io.trivet.bench.load.zookeeper;
 
-import io.trivet.bench.cluster.ZooKeeperCluster;
+import io.trivet.bench.cluster.ProcessGroup;
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Shared;
 import io.trivet.bench.load.system.Target;
+import io.trivet.testing.Poll;
+import io.trivet.torture.cluster.JavaProgram;
+import io.trivet.torture.cluster.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Three ZooKeeper servers, started on this machine. All clients of a server share one session, as it pipelines their
- * calls.
+ * Three ZooKeeper servers on free loopback ports, with the default settings: every write is synced. All clients of a
+ * server share one session, as it pipelines their calls.
  */
 public final class ZooKeeperTarget implements Target {
 
     private static final Duration START = Duration.ofSeconds(60);
     private static final int SESSION_MILLIS = 20_000;
     private static final int CLOSE_MILLIS = 1_000;
+    private static final int SERVERS = 3;
+    private static final Duration PROBE = Duration.ofSeconds(2);
+    private static final String MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
-    private final ZooKeeperCluster cluster;
+    /** The value in ZooKeeper's own start script. */
+    private static final String HEAP = "-Xmx1000m";
+
+    private final ProcessGroup processes = new ProcessGroup("zookeeper");
+    private final List<NodeAddress> clientSides = new ArrayList<>();
     private final Shared<String, ZooKeeper> sessions =
             new Shared<>(ZooKeeperTarget::open, ZooKeeperTarget::closeSession);
 
-    private ZooKeeperTarget(ZooKeeperCluster cluster) {
-        this.cluster = cluster;
+    private ZooKeeperTarget() {}
+
+    /** Starts the servers in an empty folder below {@code parent}; does not wait until they serve. */
+    public static ZooKeeperTarget start(Path parent) {
+        ZooKeeperTarget target = new ZooKeeperTarget();
+        try {
+            target.start(ProcessGroup.emptyDirectory(parent, "zookeeper"), NodeAddress.onLoopback(2 * SERVERS));
+            return target;
+        } catch (IOException e) {
+            target.close();
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Starts the servers in a folder below {@code parent}; does not wait until they serve. */
-    public static ZooKeeperTarget start(Path parent) {
-        return new ZooKeeperTarget(ZooKeeperCluster.start(parent));
+    /** A server needs three ports: both of one address, and the first of another. */
+    private void start(Path folder, List<NodeAddress> addresses) throws IOException {
+        StringBuilder servers = new StringBuilder();
+        for (int i = 0; i < SERVERS; i++) {
+            NodeAddress first = addresses.get(i);
+            clientSides.add(first);
+            servers.append("server.").append(i + 1).append('=').append(first.raft());
+            servers.append(':').append(addresses.get(SERVERS + i).raftPort()).append('\n');
+        }
+        for (int i = 0; i < SERVERS; i++) {
+            NodeAddress self = addresses.get(i);
+            Path data = Files.createDirectories(folder.resolve(self.id()));
+            Files.writeString(data.resolve("myid"), Integer.toString(i + 1));
+            Path config = folder.resolve(self.id() + ".cfg");
+            Files.writeString(
+                    config,
+                    "tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=" + data
+                            + "\nclientPortAddress=" + self.host() + "\nclientPort=" + self.httpPort() + "\n"
+                            + servers);
+            List<String> command = JavaProgram.command(List.of(HEAP), MAIN, List.of(config.toString()));
+            processes.start(self.id(), command, folder.resolve(self.id() + ".log"));
+        }
     }
 
     @Override
@@ -43,7 +87,7 @@ public final class ZooKeeperTarget implements Target {
     @Override
     public Map<String, Connector> interfaces(boolean linearizable) {
         return Map.of("native", (loop, client) -> {
-            String server = cluster.endpoints().get(client % cluster.endpoints().size());
+            String server = clientSides.get(client % SERVERS).http().getAuthority();
             return new ZooKeeperConnection(
                     loop, sessions.acquire(server), linearizable, () -> sessions.release(server));
         });
@@ -73,16 +117,30 @@ public final class ZooKeeperTarget implements Target {
 
     @Override
     public Map<String, Long> processes() {
-        return cluster.pids();
+        return processes.pids();
     }
 
     @Override
     public void awaitReady() {
-        cluster.awaitServing(START);
+        for (NodeAddress server : clientSides) {
+            Poll.until("ZooKeeper's " + server.id() + " serves", START, () -> serves(server));
+        }
+    }
+
+    /** Uses the only four-letter command that a server answers by default. */
+    private static boolean serves(NodeAddress server) {
+        try (Socket socket = new Socket(server.host(), server.httpPort())) {
+            socket.setSoTimeout((int) PROBE.toMillis());
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            return answer.contains("Mode: ");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Override
     public void close() {
-        cluster.close();
+        processes.close();
     }
 }

@@ -7,8 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Channel;
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.bench.load.failover.EtcdMembers;
-import io.trivet.bench.load.failover.FailingCluster;
+import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.bench.load.failover.Failure;
 import io.trivet.bench.load.failover.TrivetMembers;
 import io.trivet.etcd.StatusResponse;
@@ -37,7 +36,7 @@ class EtcdTroubleIT {
     @BeforeAll
     static void start() {
         assumeTrue(EtcdCluster.installed(), "etcd and etcdctl are not on the path");
-        etcd = new EtcdMembers(FOLDER);
+        etcd = EtcdCluster.startApart(FOLDER);
         trivet = new TrivetMembers(FOLDER);
     }
 

@@ -57,7 +57,7 @@ class EtcdWebSocketAndMetricsIT {
     @BeforeAll
     static void start() {
         assumeTrue(EtcdCluster.installed(), "etcd and etcdctl are not on the path");
-        etcd = EtcdCluster.layOut(FOLDER, "websocket-etcd", 1, HTTP);
+        etcd = EtcdCluster.layOut(FOLDER, "websocket-etcd", 1);
         etcd.startAll();
         trivet = LocalCluster.start(FOLDER, ClusterSpec.of("websocket-trivet", 1));
         etcd.awaitHealthy(PATIENCE);

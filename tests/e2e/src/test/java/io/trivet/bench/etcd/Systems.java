@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.torture.client.KvClient;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -18,8 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
@@ -37,9 +34,7 @@ final class Systems implements AutoCloseable {
      */
     Api etcd(String name) {
         assumeTrue(EtcdCluster.installed(), "etcd and etcdctl are not on the path");
-        ExecutorService threads = Executors.newSingleThreadExecutor();
-        ends.push(threads::shutdownNow);
-        EtcdCluster cluster = EtcdCluster.layOut(FOLDER, name, 1, KvClient.httpClient(threads));
+        EtcdCluster cluster = EtcdCluster.layOut(FOLDER, name, 1);
         ends.push(cluster::close);
         cluster.startAll();
         cluster.awaitHealthy(PATIENCE);

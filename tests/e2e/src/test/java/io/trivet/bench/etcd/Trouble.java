@@ -1,7 +1,7 @@
 package io.trivet.bench.etcd;
 
 import io.grpc.ManagedChannel;
-import io.trivet.bench.load.failover.FailingCluster;
+import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.bench.load.failover.Failure;
 import io.trivet.etcd.Event;
 import io.trivet.etcd.KeyValue;
@@ -314,3 +314,4 @@ final class Trouble implements AutoCloseable {
         }
     }
 }
+

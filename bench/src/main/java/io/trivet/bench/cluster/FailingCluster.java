@@ -1,4 +1,4 @@
-package io.trivet.bench.load.failover;
+package io.trivet.bench.cluster;
 
 import java.net.URI;
 import java.util.List;
