@@ -4,13 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.trivet.bench.load.generator.AnswerListener;
-import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Entry;
 import io.trivet.bench.load.http.HttpConnection;
-import io.trivet.bench.load.http.Requests;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,28 +16,29 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** etcd's JSON gateway, over one connection to one member. */
-public final class EtcdGateway implements Connection {
+public final class EtcdGateway extends HttpConnection {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Reading FOUND = json(EtcdGateway::found);
+    private static final Reading LISTED = json(EtcdGateway::listed);
+    private static final Reading COMPARED = json(EtcdGateway::compared);
+    private static final Reading WRITTEN = json((answer, listener) -> listener.written(revision(answer)));
 
-    private final HttpConnection http;
-    private final Requests requests;
     private final String range;
 
     public EtcdGateway(EventLoop loop, URI member, boolean linearizable) {
+        super(loop, member);
         this.range = linearizable ? "\"}" : "\",\"serializable\":true}";
-        this.http = new HttpConnection(loop, member);
-        this.requests = new Requests(member);
     }
 
     @Override
     public void get(byte[] key, AnswerListener listener) {
-        call("range", "{\"key\":\"" + base64(key) + range, listener, EtcdGateway::found);
+        call("range", "{\"key\":\"" + base64(key) + range, listener, FOUND);
     }
 
     @Override
     public void set(byte[] key, byte[] value, AnswerListener listener) {
-        call("put", put(key, value), listener, (answer, to) -> to.written(revision(answer)));
+        call("put", put(key, value), listener, WRITTEN);
     }
 
     @Override
@@ -59,7 +56,7 @@ public final class EtcdGateway implements Connection {
                 .map(record -> "{\"requestPut\":" + put(record.key(), record.value()) + "}")
                 .collect(Collectors.joining(","));
         String transaction = "{\"compare\":[" + compare + "],\"success\":[" + puts + "]}";
-        call("txn", transaction, listener, EtcdGateway::compared);
+        call("txn", transaction, listener, COMPARED);
     }
 
     private static String unchanged(byte[] key, long revision) {
@@ -69,12 +66,21 @@ public final class EtcdGateway implements Connection {
     @Override
     public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
         String to = "\",\"range_end\":\"" + base64(end) + "\",\"limit\":\"" + limit;
-        call("range", "{\"key\":\"" + base64(start) + to + range, listener, EtcdGateway::listed);
+        call("range", "{\"key\":\"" + base64(start) + to + range, listener, LISTED);
     }
 
-    private void call(String name, String json, AnswerListener listener, BiConsumer<JsonNode, AnswerListener> success) {
-        byte[] body = json.getBytes(StandardCharsets.US_ASCII);
-        http.send(requests.post("/v3/kv/" + name, body), new Exchange(listener, success));
+    private void call(String name, String json, AnswerListener listener, Reading reading) {
+        send(requests.post("/v3/kv/" + name, json.getBytes(StandardCharsets.US_ASCII)), listener, reading);
+    }
+
+    private static Reading json(BiConsumer<JsonNode, AnswerListener> success) {
+        return (response, listener) -> {
+            if (response.status().code() == 200) {
+                success.accept(JSON.readTree(ByteBufUtil.getBytes(response.content())), listener);
+            } else {
+                listener.failed("status_" + response.status().code());
+            }
+        };
     }
 
     private static void found(JsonNode answer, AnswerListener listener) {
@@ -116,40 +122,5 @@ public final class EtcdGateway implements Connection {
 
     private static String base64(byte[] bytes) {
         return Base64.getEncoder().encodeToString(bytes);
-    }
-
-    @Override
-    public void abandon() {
-        http.close();
-    }
-
-    @Override
-    public void close() {
-        http.close();
-    }
-
-    private record Exchange(AnswerListener listener, BiConsumer<JsonNode, AnswerListener> success)
-            implements HttpConnection.Exchange {
-
-        @Override
-        public void answered(FullHttpResponse response) {
-            if (response.status().code() != 200) {
-                listener.failed("status_" + response.status().code());
-                return;
-            }
-            JsonNode answer;
-            try {
-                answer = JSON.readTree(ByteBufUtil.getBytes(response.content()));
-            } catch (IOException e) {
-                listener.failed("no_json");
-                return;
-            }
-            success.accept(answer, listener);
-        }
-
-        @Override
-        public void failed(String code) {
-            listener.failed(code);
-        }
     }
 }

@@ -16,6 +16,9 @@ import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.ssl.SslHandler;
+import io.trivet.bench.load.generator.AnswerListener;
+import io.trivet.bench.load.generator.Connection;
+import java.io.IOException;
 import java.net.URI;
 import java.security.NoSuchAlgorithmException;
 import javax.net.ssl.SSLContext;
@@ -23,34 +26,37 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one server with one request at a time. It connects when a request needs it. Used only by the event
- * loop thread.
+ * A connection to one server with one request at a time. It connects when a request needs it. A subclass makes the
+ * requests of an API, and reads its responses. Used only by the event loop thread.
  *
  * <p>Responses are parsed by Netty's decoder. A parser only for these responses saved one microsecond per call, while
  * the system calls take twenty and a node a hundred. That is not worth a second HTTP implementation.
  */
 @SuppressWarnings("ReferenceEquality") // checks for this very request and this very connection
-public final class HttpConnection {
+public abstract class HttpConnection implements Connection {
 
     private static final int CONNECT_MILLIS = 2_000;
     private static final int LONGEST_BODY = 64 << 20;
 
-    /** Receives the result of a request, once. */
-    public interface Exchange {
+    /** Tells a listener what a response says. The response is released afterwards. */
+    protected interface Reading {
 
-        /** The response, which is released afterwards. */
-        void answered(FullHttpResponse response);
-
-        /** There is no response; {@code code} says why in one word. */
-        void failed(String code);
+        /** @throws IOException when its body should be JSON, and is not */
+        void of(FullHttpResponse response, AnswerListener listener) throws IOException;
     }
+
+    private record Exchange(AnswerListener listener, Reading reading) {}
+
+    /** Encodes the requests to its server. */
+    protected final Requests requests;
 
     private final Bootstrap bootstrap;
     private @Nullable Channel channel;
     private @Nullable Exchange pending;
 
     /** Creates a connection that is not connected yet. */
-    public HttpConnection(EventLoop loop, URI server) {
+    protected HttpConnection(EventLoop loop, URI server) {
+        this.requests = new Requests(server);
         this.bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(EpollSocketChannel.class)
@@ -78,8 +84,9 @@ public final class HttpConnection {
         return new SslHandler(engine);
     }
 
-    /** Sends one complete request, which is then released. */
-    public void send(ByteBuf request, Exchange exchange) {
+    /** Sends one complete request, which is then released. The listener itself is told if there is no response. */
+    protected final void send(ByteBuf request, AnswerListener listener, Reading reading) {
+        Exchange exchange = new Exchange(listener, reading);
         pending = exchange;
         if (channel != null && channel.isActive()) {
             channel.writeAndFlush(request, channel.voidPromise());
@@ -99,8 +106,14 @@ public final class HttpConnection {
         });
     }
 
-    /** Abandons the request in progress, and closes the connection. */
-    public void close() {
+    @Override
+    public final void abandon() {
+        close();
+    }
+
+    /** Abandons the request in progress, and closes the connection. The next request opens another. */
+    @Override
+    public final void close() {
         pending = null;
         if (channel != null) {
             Channel closed = channel;
@@ -113,7 +126,7 @@ public final class HttpConnection {
         Exchange failed = pending;
         close();
         if (failed != null) {
-            failed.failed(code);
+            failed.listener().failed(code);
         }
     }
 
@@ -134,7 +147,11 @@ public final class HttpConnection {
             if (!HttpUtil.isKeepAlive(response)) {
                 close();
             }
-            answered.answered(response);
+            try {
+                answered.reading().of(response, answered.listener());
+            } catch (IOException e) {
+                answered.listener().failed("no_json");
+            }
         }
 
         @Override

@@ -9,7 +9,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.trivet.bench.load.generator.AnswerListener;
-import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Entry;
 import io.trivet.bench.load.generator.Keyspace;
 import java.io.IOException;
@@ -20,13 +19,11 @@ import java.util.Base64;
 import java.util.List;
 
 /** Reads and writes records at {@code /v1/kv/}, over one connection to one node. */
-public final class KvConnection implements Connection {
+public final class KvConnection extends HttpConnection {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String RECORDS = "/v1/kv/";
 
-    private final HttpConnection http;
-    private final Requests requests;
     private final String query;
 
     /**
@@ -35,31 +32,30 @@ public final class KvConnection implements Connection {
      * @param consistency of reads, as in the API
      */
     public KvConnection(EventLoop loop, URI node, String consistency) {
-        this.http = new HttpConnection(loop, node);
-        this.requests = new Requests(node);
+        super(loop, node);
         this.query = "?consistency=" + consistency;
     }
 
     @Override
     public void get(byte[] key, AnswerListener listener) {
-        http.send(requests.get(path(key) + query), new Exchange(listener, KvConnection::read));
+        send(requests.get(path(key) + query), listener, KvConnection::read);
     }
 
     @Override
     public void set(byte[] key, byte[] value, AnswerListener listener) {
-        http.send(requests.put(path(key), "", value), new Exchange(listener, KvConnection::written));
+        send(requests.put(path(key), "", value), listener, KvConnection::written);
     }
 
     @Override
     public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
         String condition = "If-Match: \"" + revision + "\"\r\n";
-        http.send(requests.put(path(key), condition, value), new Exchange(listener, KvConnection::written));
+        send(requests.put(path(key), condition, value), listener, KvConnection::written);
     }
 
     @Override
     public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
         String range = "&start=" + text(start) + "&end=" + text(end) + "&limit=" + limit;
-        http.send(requests.get("/v1/kv" + query + range), new Exchange(listener, KvConnection::listed));
+        send(requests.get("/v1/kv" + query + range), listener, KvConnection::listed);
     }
 
     @Override
@@ -78,7 +74,7 @@ public final class KvConnection implements Connection {
             next = ",";
         }
         byte[] bytes = body.append("]}").toString().getBytes(StandardCharsets.US_ASCII);
-        http.send(requests.post("/v1/txn", bytes), new Exchange(listener, KvConnection::transacted));
+        send(requests.post("/v1/txn", bytes), listener, KvConnection::transacted);
     }
 
     private static String text(byte[] key) {
@@ -88,16 +84,6 @@ public final class KvConnection implements Connection {
     /** The keys of {@link Keyspace} need no percent-encoding. */
     private static String path(byte[] key) {
         return RECORDS + text(key);
-    }
-
-    @Override
-    public void abandon() {
-        http.close();
-    }
-
-    @Override
-    public void close() {
-        http.close();
     }
 
     /** The revision in an answer's tag, {@code "12"}; 0 without one. */
@@ -110,7 +96,7 @@ public final class KvConnection implements Connection {
         switch (response.status().code()) {
             case 200 -> listener.value(ByteBufUtil.getBytes(response.content()), etag(response));
             case 404 -> listener.missing();
-            default -> listener.failed(Problems.code(response));
+            default -> listener.failed(errorCode(response));
         }
     }
 
@@ -118,13 +104,13 @@ public final class KvConnection implements Connection {
         switch (response.status().code()) {
             case 201, 204 -> listener.written(etag(response));
             case 412 -> listener.conflict();
-            default -> listener.failed(Problems.code(response));
+            default -> listener.failed(errorCode(response));
         }
     }
 
     private static void transacted(FullHttpResponse response, AnswerListener listener) throws IOException {
         if (response.status().code() != 200) {
-            listener.failed(Problems.code(response));
+            listener.failed(errorCode(response));
             return;
         }
         JsonNode answer = JSON.readTree(ByteBufUtil.getBytes(response.content()));
@@ -137,7 +123,7 @@ public final class KvConnection implements Connection {
 
     private static void listed(FullHttpResponse response, AnswerListener listener) throws IOException {
         if (response.status().code() != 200) {
-            listener.failed(Problems.code(response));
+            listener.failed(errorCode(response));
             return;
         }
         List<Entry> records = new ArrayList<>();
@@ -158,25 +144,16 @@ public final class KvConnection implements Connection {
         listener.page(records);
     }
 
-    /** Tells a listener what an answer says. */
-    private interface Reading {
-        void of(FullHttpResponse response, AnswerListener listener) throws IOException;
-    }
-
-    private record Exchange(AnswerListener listener, Reading reading) implements HttpConnection.Exchange {
-
-        @Override
-        public void answered(FullHttpResponse response) {
-            try {
-                reading.of(response, listener);
-            } catch (IOException e) {
-                listener.failed("no_json");
-            }
-        }
-
-        @Override
-        public void failed(String code) {
-            listener.failed(code);
+    /** The {@code code} in the problem document of an unsuccessful response; without one, its status. */
+    private static String errorCode(FullHttpResponse response) {
+        int status = response.status().code();
+        try {
+            String code = JSON.readTree(ByteBufUtil.getBytes(response.content()))
+                    .path("code")
+                    .asText();
+            return code.isEmpty() ? "status_" + status : code;
+        } catch (IOException e) {
+            return "status_" + status;
         }
     }
 }

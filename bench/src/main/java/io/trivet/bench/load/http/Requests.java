@@ -12,7 +12,7 @@ public final class Requests {
 
     private final String version;
 
-    public Requests(URI server) {
+    Requests(URI server) {
         this.version = " HTTP/1.1\r\nHost: " + server.getAuthority() + "\r\n";
     }
 
