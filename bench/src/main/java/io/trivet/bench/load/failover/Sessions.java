@@ -1,15 +1,13 @@
 package io.trivet.bench.load.failover;
 
 import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.trivet.bench.load.etcd.GrpcCalls;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -80,31 +78,20 @@ final class Sessions implements AutoCloseable {
             isAsking = true;
             askedAt = now;
             ManagedChannel to = members.get(member++ % members.size());
-            if (lease == 0) {
-                LeaseGrantRequest grant = LeaseGrantRequest.newBuilder()
-                        .setTTL(TIME_TO_LIVE.toSeconds())
-                        .build();
-                ClientCalls.asyncUnaryCall(
-                        to.newCall(LeaseGrpc.getLeaseGrantMethod(), SteadyWrites.options()),
-                        grant,
-                        new Answer<LeaseGrantResponse>() {
-                            @Override
-                            public void onNext(LeaseGrantResponse granted) {
-                                renewed(granted.getID(), granted.getTTL());
-                            }
-                        });
-                return;
-            }
-            StreamObserver<LeaseKeepAliveRequest> renewals = ClientCalls.asyncBidiStreamingCall(
-                    to.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), SteadyWrites.options()),
-                    new Answer<LeaseKeepAliveResponse>() {
-                        @Override
-                        public void onNext(LeaseKeepAliveResponse renewal) {
-                            renewed(renewal.getID(), renewal.getTTL());
-                        }
-                    });
-            renewals.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-            renewals.onCompleted();
+            CompletableFuture<Void> asked = lease == 0 ? grant(to) : renew(to);
+            asked.whenComplete((done, failure) -> answered()); // after a failure the next member is asked soon
+        }
+
+        private CompletableFuture<Void> grant(ManagedChannel to) {
+            LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(TIME_TO_LIVE.toSeconds()).build();
+            return GrpcCalls.call(to, LeaseGrpc.getLeaseGrantMethod(), request, SteadyWrites.DEADLINE)
+                    .thenAccept(granted -> renewed(granted.getID(), granted.getTTL()));
+        }
+
+        private CompletableFuture<Void> renew(ManagedChannel to) {
+            LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+            return GrpcCalls.call(to, LeaseGrpc.getLeaseKeepAliveMethod(), request, SteadyWrites.DEADLINE)
+                    .thenAccept(renewal -> renewed(renewal.getID(), renewal.getTTL()));
         }
 
         private synchronized void renewed(long id, long seconds) {
@@ -118,19 +105,6 @@ final class Sessions implements AutoCloseable {
 
         private synchronized void answered() {
             isAsking = false;
-        }
-
-        private abstract class Answer<T> implements StreamObserver<T> {
-
-            @Override
-            public void onError(Throwable failure) {
-                answered(); // the next member is asked soon
-            }
-
-            @Override
-            public void onCompleted() {
-                answered();
-            }
         }
     }
 }

@@ -6,24 +6,19 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.StatusRequest;
-import io.etcd.jetcd.api.StatusResponse;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.trivet.bench.load.etcd.GrpcCalls;
 import io.trivet.testing.Poll;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -35,7 +30,7 @@ final class SteadyWrites implements AutoCloseable {
     /** Every member gets a write as often. It is also the finest difference that is measured. */
     private static final Duration INTERVAL = Duration.ofMillis(5);
 
-    private static final Duration DEADLINE = Duration.ofSeconds(2);
+    static final Duration DEADLINE = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final List<ManagedChannel> members;
@@ -107,56 +102,31 @@ final class SteadyWrites implements AutoCloseable {
         return Duration.ofNanos(Math.max(longest, to - last));
     }
 
+    /** A failure is ignored: the next write comes anyway. */
     private void write(ManagedChannel member) {
-        ClientCalls.asyncUnaryCall(
-                member.newCall(KVGrpc.getPutMethod(), options()), put(), new StreamObserver<PutResponse>() {
-                    @Override
-                    public void onNext(PutResponse answer) {
-                        acknowledged.add(System.nanoTime());
-                        term.accumulateAndGet(answer.getHeader().getRaftTerm(), Math::max);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        // the next write comes anyway
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        // it was noted with its answer
-                    }
-                });
+        put(member).thenAccept(answer -> {
+            acknowledged.add(System.nanoTime());
+            term.accumulateAndGet(answer.getHeader().getRaftTerm(), Math::max);
+        });
     }
 
     private static boolean isServing(ManagedChannel member) {
-        return answer(() -> ClientCalls.blockingUnaryCall(member, KVGrpc.getPutMethod(), options(), put()))
-                .isPresent();
+        return put(member).handle((answer, failure) -> failure == null).join();
     }
 
     private static boolean leads(ManagedChannel member) {
-        Optional<StatusResponse> status = answer(() -> ClientCalls.blockingUnaryCall(
-                member, MaintenanceGrpc.getStatusMethod(), options(), StatusRequest.getDefaultInstance()));
-        return status.filter(found -> found.getLeader() == found.getHeader().getMemberId())
-                .isPresent();
+        return GrpcCalls.call(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), DEADLINE)
+                .thenApply(status -> status.getLeader() == status.getHeader().getMemberId())
+                .exceptionally(failure -> false)
+                .join();
     }
 
-    private static <T> Optional<T> answer(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (StatusRuntimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    static CallOptions options() {
-        return CallOptions.DEFAULT.withDeadlineAfter(DEADLINE.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    private static PutRequest put() {
-        return PutRequest.newBuilder()
+    private static CompletableFuture<PutResponse> put(ManagedChannel member) {
+        PutRequest request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("failover"))
                 .setValue(ByteString.copyFromUtf8("x"))
                 .build();
+        return GrpcCalls.call(member, KVGrpc.getPutMethod(), request, DEADLINE);
     }
 
     @Override

@@ -9,16 +9,14 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.trivet.bench.load.etcd.EtcdGrpc;
+import io.trivet.bench.load.etcd.GrpcCalls;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Calls one member as the API server of Kubernetes does, and checks each response. A future fails with {@link WrongResponseException}, or
@@ -26,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PodClient {
     private static final int PAGE = 500;
-    private static final long TIMEOUT_SECONDS = 60;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ManagedChannel channel;
     private final Pods pods;
@@ -135,22 +133,6 @@ final class PodClient {
     }
 
     private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-        CompletableFuture<A> response = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<A>() {
-            @Override
-            public void onNext(A message) {
-                response.complete(message);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                response.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
-        return response;
+        return GrpcCalls.call(channel, method, request, TIMEOUT);
     }
 }
