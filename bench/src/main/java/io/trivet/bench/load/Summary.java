@@ -2,41 +2,40 @@ package io.trivet.bench.load;
 
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.measure.Measured;
+import java.util.Formatter;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /** Describes a measurement as text. */
 final class Summary {
 
-    private final StringBuilder text = new StringBuilder();
-
     private Summary() {}
 
     static String of(Measured measured) {
-        Summary summary = new Summary();
+        Formatter text = new Formatter(Locale.ROOT);
         LoadResult load = measured.load();
-        summary.line(
-                "throughput %,.0f a second, %,d calls answered in %.1f s",
+        text.format(
+                "throughput %,.0f a second, %,d calls answered in %.1f s%n",
                 load.throughput(), load.answered(), load.seconds());
-        summary.line("%-10s %10s %9s %9s %9s %9s %9s", "latency, ms", "calls", "p50", "p90", "p99", "p99.9", "longest");
-        load.latencies().forEach((kind, latency) -> summary.latency(kind.name().toLowerCase(Locale.ROOT), latency));
+        text.format("%-10s %10s %9s %9s %9s %9s %9s%n", "latency, ms", "calls", "p50", "p90", "p99", "p99.9", "longest");
+        load.latencies().forEach((kind, latency) -> latency(text, kind.name().toLowerCase(Locale.ROOT), latency));
         if (load.unsent() > 0) {
-            summary.line("%,d calls were due and could not be sent in time: the rate is too high", load.unsent());
+            text.format("%,d calls were due and could not be sent in time: the rate is too high%n", load.unsent());
         }
-        load.errors().forEach((code, times) -> summary.line("error %-26s %,d", code, times));
+        load.errors().forEach((code, times) -> text.format("error %-26s %,d%n", code, times));
         measured.costs()
-                .forEach((name, cost) -> summary.line(
-                        "%-10s %6.2f s of CPU, %.0f us a call, %d MiB resident",
+                .forEach((name, cost) -> text.format(
+                        "%-10s %6.2f s of CPU, %.0f us a call, %d MiB resident%n",
                         name,
                         cost.cpuSeconds(),
                         cost.cpuSeconds() * 1e6 / Math.max(1, load.answered()),
                         cost.residentMib()));
-        return summary.text.toString();
+        return text.toString();
     }
 
-    private void latency(String name, Histogram latency) {
-        line(
-                "%-11s %,10d %9.2f %9.2f %9.2f %9.2f %9.2f",
+    private static void latency(Formatter text, String name, Histogram latency) {
+        text.format(
+                "%-11s %,10d %9.2f %9.2f %9.2f %9.2f %9.2f%n",
                 name,
                 latency.getTotalCount(),
                 latency.getValueAtPercentile(50) / 1e6,
@@ -44,10 +43,5 @@ final class Summary {
                 latency.getValueAtPercentile(99) / 1e6,
                 latency.getValueAtPercentile(99.9) / 1e6,
                 latency.getMaxValue() / 1e6);
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation would need another dependency
-    private void line(String format, Object... values) {
-        text.append(String.format(Locale.ROOT, format, values)).append('\n');
     }
 }

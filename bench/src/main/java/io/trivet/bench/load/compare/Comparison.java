@@ -1,13 +1,14 @@
 package io.trivet.bench.load.compare;
 
-import io.trivet.bench.load.measure.Costs;
 import io.trivet.bench.load.measure.Measured;
+import io.trivet.bench.load.measure.Measured.Cost;
 import io.trivet.bench.load.measure.Spread;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -49,18 +50,8 @@ final class Comparison {
 
         static Figures of(Measured measured) {
             double answered = Math.max(1, measured.load().answered());
-            double all = measured.costs().values().stream()
-                    .mapToDouble(cost -> cost.cpuSeconds())
-                    .sum();
-            double own = measured.costs().entrySet().stream()
-                    .filter(cost -> cost.getKey().equals(Costs.GENERATOR))
-                    .mapToDouble(cost -> cost.getValue().cpuSeconds())
-                    .sum();
-            long resident = measured.costs().entrySet().stream()
-                    .filter(cost -> !cost.getKey().equals(Costs.GENERATOR))
-                    .mapToLong(cost -> cost.getValue().residentMib())
-                    .max()
-                    .orElse(0);
+            Map<String, Cost> servers = new LinkedHashMap<>(measured.costs());
+            Cost generator = Objects.requireNonNull(servers.remove(Measured.GENERATOR));
             return new Figures(
                     measured.load().throughput(),
                     measured.load().millis(50),
@@ -68,9 +59,9 @@ final class Comparison {
                     measured.load().errors().values().stream()
                             .mapToLong(Long::longValue)
                             .sum(),
-                    own * 1e6 / answered,
-                    (all - own) * 1e6 / answered,
-                    resident);
+                    generator.cpuSeconds() * 1e6 / answered,
+                    servers.values().stream().mapToDouble(Cost::cpuSeconds).sum() * 1e6 / answered,
+                    servers.values().stream().mapToLong(Cost::residentMib).max().orElse(0));
         }
 
         /** How many processors the generator kept busy. */

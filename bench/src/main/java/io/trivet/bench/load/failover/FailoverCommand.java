@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -119,27 +120,20 @@ public final class FailoverCommand extends Measurement {
         }
     }
 
-    private Map<Failure, List<List<Double>>> measure(List<FailingCluster> systems, Set<Failure> failures) {
-        Map<Failure, List<List<Double>>> millis = new EnumMap<>(Failure.class);
-        failures.forEach(failure -> millis.put(
-                failure,
-                systems.stream()
-                        .map(system -> (List<Double>) new ArrayList<Double>())
-                        .toList()));
+    /** For each failure and each system by its name, the silence in each round. */
+    private Map<Failure, Map<String, List<Double>>> measure(List<FailingCluster> systems, Set<Failure> failures) {
+        Map<Failure, Map<String, List<Double>>> millis = new EnumMap<>(Failure.class);
         for (int round = 1; round <= rounds; round++) {
             out.println("round " + round + " of " + rounds);
-            millis.forEach((failure, ofSystems) -> {
-                for (int i = 0; i < systems.size(); i++) {
-                    double silence = silence(systems.get(i), failure).toMillis();
-                    ofSystems.get(i).add(silence);
-                    out.printf(
-                            Locale.ROOT,
-                            "  " + LINE + "%-7s %,6.0f ms%n",
-                            failure,
-                            systems.get(i).name(),
-                            silence);
+            for (Failure failure : failures) {
+                for (FailingCluster system : systems) {
+                    double silence = silence(system, failure).toMillis();
+                    millis.computeIfAbsent(failure, any -> new LinkedHashMap<>())
+                            .computeIfAbsent(system.name(), any -> new ArrayList<>())
+                            .add(silence);
+                    out.printf(Locale.ROOT, "  " + LINE + "%-7s %,6.0f ms%n", failure, system.name(), silence);
                 }
-            });
+            }
         }
         return millis;
     }
@@ -160,14 +154,14 @@ public final class FailoverCommand extends Measurement {
         }
     }
 
-    private void print(List<FailingCluster> systems, Map<Failure, List<List<Double>>> millis) {
+    private void print(List<FailingCluster> systems, Map<Failure, Map<String, List<Double>>> millis) {
         out.printf(Locale.ROOT, "%nmilliseconds without an acknowledged write: median, least and most%n" + LINE, "");
         systems.forEach(system -> out.printf(Locale.ROOT, COLUMN, system.name()));
         out.println();
         millis.forEach((failure, ofSystems) -> {
             out.printf(Locale.ROOT, LINE, failure);
             ofSystems.forEach(
-                    rounds -> out.printf(Locale.ROOT, COLUMN, Spread.of(rounds).toString("%,.0f")));
+                    (name, rounds) -> out.printf(Locale.ROOT, COLUMN, Spread.of(rounds).toString("%,.0f")));
             out.println();
         });
     }

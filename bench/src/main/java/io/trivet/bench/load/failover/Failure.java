@@ -5,40 +5,10 @@ import io.trivet.torture.cluster.Signal;
 
 /** What happens to a leader. */
 public enum Failure {
-    CRASH("kill -9") {
-        @Override
-        public void strike(FailingCluster cluster, int leader) {
-            cluster.process(leader).destroyForcibly();
-        }
-    },
-    STOP("graceful stop") {
-        @Override
-        public void strike(FailingCluster cluster, int leader) {
-            cluster.process(leader).destroy();
-        }
-    },
-    HANG("SIGSTOP") {
-        @Override
-        public void strike(FailingCluster cluster, int leader) {
-            Signal.STOP.send(cluster.process(leader).pid());
-        }
-
-        @Override
-        public void repair(FailingCluster cluster, int leader) {
-            Signal.CONT.send(cluster.process(leader).pid());
-        }
-    },
-    CUT("cut network") {
-        @Override
-        public void strike(FailingCluster cluster, int leader) {
-            cluster.isolate(leader);
-        }
-
-        @Override
-        public void repair(FailingCluster cluster, int leader) {
-            cluster.reconnect();
-        }
-    };
+    CRASH("kill -9"),
+    STOP("graceful stop"),
+    HANG("SIGSTOP"),
+    CUT("cut network");
 
     private final String text;
 
@@ -46,11 +16,22 @@ public enum Failure {
         this.text = text;
     }
 
-    public abstract void strike(FailingCluster cluster, int leader);
+    public void strike(FailingCluster cluster, int leader) {
+        switch (this) {
+            case CRASH -> cluster.process(leader).destroyForcibly();
+            case STOP -> cluster.process(leader).destroy();
+            case HANG -> Signal.STOP.send(cluster.process(leader).pid());
+            case CUT -> cluster.isolate(leader);
+        }
+    }
 
     /** Lets the old leader take part again; starts it, unless its process has not ended. */
     public void repair(FailingCluster cluster, int leader) {
-        cluster.start(leader);
+        switch (this) {
+            case CRASH, STOP -> cluster.start(leader);
+            case HANG -> Signal.CONT.send(cluster.process(leader).pid());
+            case CUT -> cluster.reconnect();
+        }
     }
 
     @Override
