@@ -100,7 +100,8 @@ final class RunCommand extends Measurement {
         Ledger ledger = new Ledger(keyspace);
         Measured measured;
         try (Target target = target();
-                Generator generator = new Generator(target.connector(isLinearizable()), clients, ledger, isLinearizable())) {
+                Generator generator =
+                        new Generator(target.connector(isLinearizable()), clients, ledger, isLinearizable())) {
             LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
             out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
             measured = Measured.of(

@@ -17,7 +17,8 @@ final class Summary {
         text.format(
                 "throughput %,.0f a second, %,d calls answered in %.1f s%n",
                 load.throughput(), load.answered(), load.seconds());
-        text.format("%-10s %10s %9s %9s %9s %9s %9s%n", "latency, ms", "calls", "p50", "p90", "p99", "p99.9", "longest");
+        text.format(
+                "%-10s %10s %9s %9s %9s %9s %9s%n", "latency, ms", "calls", "p50", "p90", "p99", "p99.9", "longest");
         load.latencies().forEach((kind, latency) -> latency(text, kind.name().toLowerCase(Locale.ROOT), latency));
         if (load.unsent() > 0) {
             text.format("%,d calls were due and could not be sent in time: the rate is too high%n", load.unsent());

@@ -38,7 +38,9 @@ public final class GrpcCalls {
             @Override
             public void onCompleted() {
                 if (!response.isDone()) {
-                    onError(Status.INTERNAL.withDescription("the call has ended without a response").asRuntimeException());
+                    onError(Status.INTERNAL
+                            .withDescription("the call has ended without a response")
+                            .asRuntimeException());
                 }
             }
         });

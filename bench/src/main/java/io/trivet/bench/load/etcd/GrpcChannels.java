@@ -58,8 +58,13 @@ public final class GrpcChannels {
      * @return ends the watch, and releases the connection
      */
     public Runnable watch(
-            EventLoop loop, int client, WatchCreateRequest request, Consumer<WatchResponse> answers, Consumer<String> ended) {
-        ClientCall<WatchRequest, WatchResponse> call = acquire(loop, client).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            EventLoop loop,
+            int client,
+            WatchCreateRequest request,
+            Consumer<WatchResponse> answers,
+            Consumer<String> ended) {
+        ClientCall<WatchRequest, WatchResponse> call =
+                acquire(loop, client).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         ClientCall.Listener<WatchResponse> listener = new ClientCall.Listener<>() {
             @Override
             public void onMessage(WatchResponse response) {

@@ -160,8 +160,8 @@ public final class FailoverCommand extends Measurement {
         out.println();
         millis.forEach((failure, ofSystems) -> {
             out.printf(Locale.ROOT, LINE, failure);
-            ofSystems.forEach(
-                    (name, rounds) -> out.printf(Locale.ROOT, COLUMN, Spread.of(rounds).toString("%,.0f")));
+            ofSystems.forEach((name, rounds) ->
+                    out.printf(Locale.ROOT, COLUMN, Spread.of(rounds).toString("%,.0f")));
             out.println();
         });
     }

@@ -39,4 +39,3 @@ public enum Failure {
         return text;
     }
 }
-

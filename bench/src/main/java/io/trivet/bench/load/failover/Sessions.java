@@ -83,13 +83,16 @@ final class Sessions implements AutoCloseable {
         }
 
         private CompletableFuture<Void> grant(ManagedChannel to) {
-            LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(TIME_TO_LIVE.toSeconds()).build();
+            LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
+                    .setTTL(TIME_TO_LIVE.toSeconds())
+                    .build();
             return GrpcCalls.call(to, LeaseGrpc.getLeaseGrantMethod(), request, SteadyWrites.DEADLINE)
                     .thenAccept(granted -> renewed(granted.getID(), granted.getTTL()));
         }
 
         private CompletableFuture<Void> renew(ManagedChannel to) {
-            LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+            LeaseKeepAliveRequest request =
+                    LeaseKeepAliveRequest.newBuilder().setID(lease).build();
             return GrpcCalls.call(to, LeaseGrpc.getLeaseKeepAliveMethod(), request, SteadyWrites.DEADLINE)
                     .thenAccept(renewal -> renewed(renewal.getID(), renewal.getTTL()));
         }

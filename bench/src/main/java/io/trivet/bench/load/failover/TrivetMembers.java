@@ -71,4 +71,3 @@ public final class TrivetMembers implements FailingCluster {
         cluster.close();
     }
 }
-

@@ -65,7 +65,8 @@ final class Watchers {
                 .build();
         for (int i = 0; i < COUNT; i++) {
             int watcher = i;
-            watchers.ends.add(channels.watch(loop, i, request, answer -> watchers.told(watcher, answer), watchers::ended));
+            watchers.ends.add(
+                    channels.watch(loop, i, request, answer -> watchers.told(watcher, answer), watchers::ended));
         }
         try {
             if (!watchers.begun.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {

@@ -130,8 +130,7 @@ public final class LargeCommand extends Measurement {
                 few.clear();
             }
         }
-        stores.put(
-                target, new LargeStore(target, new Plan(objects, valueBytes, churn, rounds, length), loop));
+        stores.put(target, new LargeStore(target, new Plan(objects, valueBytes, churn, rounds, length), loop));
         send(Signal.STOP, target);
     }
 

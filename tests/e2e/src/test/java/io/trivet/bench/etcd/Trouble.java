@@ -314,4 +314,3 @@ final class Trouble implements AutoCloseable {
         }
     }
 }
-
