@@ -1,9 +1,10 @@
 package io.trivet.simulation.cluster;
 
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
-import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.raft.RaftMember;
 import io.trivet.simulation.raft.SimulatedLog;
 import io.trivet.simulation.raft.Snapshot;
@@ -109,7 +110,7 @@ public final class Cluster {
         } else {
             logs.add(log);
         }
-        nodes.set(id, new SimulatedNode(scheduler, log, store));
+        nodes.set(id, SimulatedNode.start(scheduler, log, store));
         ends.set(id, new CompletableFuture<>());
         log.start();
         loop.trace("n" + id, "starts");
@@ -130,18 +131,9 @@ public final class Cluster {
         }
     }
 
-    /** Has a file of a node that does not run get lost or corrupt, unless a node has yet to recover from that. */
-    public void damage(int id, RaftFiles.Fault fault) {
-        machines.get(id).damage(fault);
-    }
-
-    /** The same for its whole directory, until it is {@linkplain #mount mounted} again. */
-    public void unmount(int id) {
-        machines.get(id).unmount();
-    }
-
-    public void mount(int id) {
-        machines.get(id).mount();
+    /** The disk of a member, for faults of its files. */
+    public Machine machine(int id) {
+        return machines.get(id);
     }
 
     /** Has a node stand still. */
@@ -194,7 +186,7 @@ public final class Cluster {
         reconnect();
         limitLevel(Level.NEWEST);
         for (int id = 0; id < size(); id++) {
-            mount(id);
+            machine(id).mount();
             start(id);
         }
     }
@@ -239,18 +231,19 @@ public final class Cluster {
     /**
      * Makes a client's call of a node. Completes with the answer, when that has reached the client.
      *
-     * @return fails with {@link NotSentException} when no node was there, and with {@link NoAnswerException} when it has ended since
+     * @return fails as not applied when no node was there, and with an unknown outcome when it has ended since
      */
     public <T> CompletableFuture<T> call(int id, Function<SimulatedNode, CompletableFuture<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         loop.after(latency(), () -> {
             SimulatedNode node = nodes.get(id);
             if (node == null) {
-                answer.completeExceptionally(new NotSentException());
+                answer.completeExceptionally(FailureException.noLeader("the node does not run"));
                 return;
             }
-            ends.get(id)
-                    .thenRun(() -> loop.after(latency(), () -> answer.completeExceptionally(new NoAnswerException())));
+            // Not FailureException.unknown, which a sabotage changes.
+            FailureException ended = new FailureException(new Failure.Unknown("the node has ended before it answered"));
+            ends.get(id).thenRun(() -> loop.after(latency(), () -> answer.completeExceptionally(ended)));
             node.client()
                     .execute(() -> call.apply(node)
                             .whenComplete((value, failure) -> loop.after(latency(), () -> {

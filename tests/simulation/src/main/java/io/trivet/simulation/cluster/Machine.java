@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The disk of one member, and the start of its node. A cluster can repair only so much, so one machine at a time has a fault of its files. */
-final class Machine {
+public final class Machine {
     private final EventLoop loop;
     private final Network network;
     private final List<Machine> all;
@@ -136,7 +136,8 @@ final class Machine {
         return !isOn() && all.stream().noneMatch(machine -> machine.isDamaged || machine.unmounted != null);
     }
 
-    void damage(RaftFiles.Fault fault) {
+    /** Has a file of a node that does not run get lost or corrupt, unless a node has yet to recover from that. */
+    public void damage(RaftFiles.Fault fault) {
         if (mayFail()) {
             trace("has a fault of its files: " + fault);
             isDamaged = true;
@@ -144,7 +145,8 @@ final class Machine {
         }
     }
 
-    void unmount() {
+    /** The same for its whole directory, until it is {@linkplain #mount mounted} again. */
+    public void unmount() {
         if (mayFail()) {
             trace("has an empty directory in place of its own");
             unmounted = directory;
@@ -153,7 +155,7 @@ final class Machine {
     }
 
     /** Ends the node that has started without its disk. */
-    void mount() {
+    public void mount() {
         DataDirectory own = unmounted;
         if (own != null) {
             trace("has its directory again");

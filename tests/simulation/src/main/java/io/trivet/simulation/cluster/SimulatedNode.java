@@ -18,8 +18,21 @@ import io.trivet.statemachine.Store;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** One process: the services that {@link io.trivet.server.Node} starts, above a simulated log. */
-public final class SimulatedNode {
+/**
+ * One process: the services that {@link io.trivet.server.Node} starts, above a simulated log.
+ *
+ * @param client the I/O thread that serves the clients
+ */
+public record SimulatedNode(
+        SimulatedScheduler scheduler,
+        Store store,
+        Executor client,
+        KeyValueService keys,
+        ListService lists,
+        WaitService waits,
+        LockService locks,
+        LeaseService leases,
+        WatchService watches) {
     /** Nothing here looks at them, and to make them takes long. */
     private static final Metrics METRICS = new Metrics();
 
@@ -29,22 +42,10 @@ public final class SimulatedNode {
 
     private record Space(long freeBytes, boolean isSpaceTight) implements SpaceLeft {}
 
-    private final SimulatedScheduler scheduler;
-    private final Store store;
-    private final Executor client;
-    private final KeyValueService keys;
-    private final ListService lists;
-    private final WaitService waits;
-    private final LockService locks;
-    private final LeaseService leases;
-    private final WatchService watches;
-
-    SimulatedNode(SimulatedScheduler scheduler, SimulatedLog log, Store store) {
-        this.scheduler = scheduler;
-        this.store = store;
-        this.client = scheduler.thread("clients");
+    static SimulatedNode start(SimulatedScheduler scheduler, SimulatedLog log, Store store) {
+        Executor client = scheduler.thread("clients");
         Executor workers = scheduler.pool("workers", 4);
-        keys = new KeyValueService(
+        KeyValueService keys = new KeyValueService(
                 scheduler,
                 log,
                 store,
@@ -55,13 +56,13 @@ public final class SimulatedNode {
                     throw new IllegalStateException(message, cause);
                 },
                 METRICS);
-        lists = new ListService(scheduler, keys, store, 2);
+        ListService lists = new ListService(scheduler, keys, store, 2);
         new Retention(scheduler, log, store, RETENTION, new Space(Long.MAX_VALUE, false)).start();
         new Expiry(scheduler, log, store, METRICS).start();
-        waits = new WaitService(scheduler, keys, store, workers, MOST, METRICS);
-        locks = new LockService(scheduler, keys, log, store, workers, MOST, METRICS);
-        leases = new LeaseService(keys, store, workers);
-        watches = new WatchService(
+        WaitService waits = new WaitService(scheduler, keys, store, workers, MOST, METRICS);
+        LockService locks = new LockService(scheduler, keys, log, store, workers, MOST, METRICS);
+        LeaseService leases = new LeaseService(keys, store, workers);
+        WatchService watches = new WatchService(
                 scheduler,
                 keys,
                 store,
@@ -69,42 +70,6 @@ public final class SimulatedNode {
                 RETENTION.revisions(),
                 Duration.ofSeconds(11),
                 METRICS);
-    }
-
-    SimulatedScheduler scheduler() {
-        return scheduler;
-    }
-
-    public Store store() {
-        return store;
-    }
-
-    /** The I/O thread that serves the clients. */
-    public Executor client() {
-        return client;
-    }
-
-    public KeyValueService keys() {
-        return keys;
-    }
-
-    public ListService lists() {
-        return lists;
-    }
-
-    public WaitService waits() {
-        return waits;
-    }
-
-    public LockService locks() {
-        return locks;
-    }
-
-    public LeaseService leases() {
-        return leases;
-    }
-
-    public WatchService watches() {
-        return watches;
+        return new SimulatedNode(scheduler, store, client, keys, lists, waits, locks, leases, watches);
     }
 }

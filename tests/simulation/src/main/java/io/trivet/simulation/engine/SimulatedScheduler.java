@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.TimerThread;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The clock and the threads of one process. They end with it, and stand still when it does. */
 public final class SimulatedScheduler implements Scheduler {
@@ -36,27 +37,13 @@ public final class SimulatedScheduler implements Scheduler {
 
     @Override
     public Timeout at(long nanoTime, Runnable task) {
-        Cancellable cancellable = new Cancellable(task);
-        loop.add(nanoTime - offset + random.nextInt(LATEST_NANOS), this, cancellable);
-        return cancellable;
-    }
-
-    private static final class Cancellable implements Timeout, Runnable {
-        private Runnable task;
-
-        Cancellable(Runnable task) {
-            this.task = task;
-        }
-
-        @Override
-        public void run() {
-            task.run();
-        }
-
-        @Override
-        public void cancel() {
-            task = () -> {};
-        }
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        loop.add(nanoTime - offset + random.nextInt(LATEST_NANOS), this, () -> {
+            if (!isCancelled.get()) {
+                task.run();
+            }
+        });
+        return () -> isCancelled.set(true);
     }
 
     @Override

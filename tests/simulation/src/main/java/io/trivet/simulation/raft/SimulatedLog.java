@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -132,10 +133,6 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         return CompletableFuture.supplyAsync(() -> new ClusterStatus(null, 0, 0, store.level(), List.of(all)), timer);
     }
 
-    private static FailureException noLeader(String why) {
-        return FailureException.noLeader(why);
-    }
-
     // What the member tells, on the apply thread
 
     @Override
@@ -187,7 +184,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         return deadline.bound(
                 fresh,
                 () -> member.leader() == null
-                        ? noLeader("the read was not confirmed in time")
+                        ? FailureException.noLeader("the read was not confirmed in time")
                         : FailureException.late("the read was not confirmed in time"));
     }
 
@@ -196,13 +193,13 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
             return;
         }
         if (member.isLeaderless()) {
-            fresh.completeExceptionally(noLeader("the cluster has no leader now"));
+            fresh.completeExceptionally(FailureException.noLeader("the cluster has no leader now"));
             return;
         }
         long begun = scheduler.nanoTime();
         CompletableFuture<Void> round = new CompletableFuture<>();
         Deadline.after(ROUND, scheduler)
-                .bound(round, () -> noLeader("the round took too long"))
+                .bound(round, () -> FailureException.noLeader("the round took too long"))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         confirmedAt = confirmedAt == null ? begun : (Long) Math.max(confirmedAt, begun);
@@ -216,21 +213,15 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
             member.readIndex(index -> reach(index, round));
         } else if (leader != null) {
             int to = leader.id();
-            network.send(
-                    member.id(),
-                    to,
-                    () -> logs.get(to)
-                            .scheduler
-                            .after(
-                                    0,
-                                    () -> leader.readIndex(index -> network.send(
-                                            to, member.id(), () -> scheduler.after(0, () -> reach(index, round))))));
+            LongConsumer respond =
+                    index -> network.send(to, member.id(), () -> scheduler.after(0, () -> reach(index, round)));
+            network.send(member.id(), to, () -> logs.get(to).scheduler.after(0, () -> leader.readIndex(respond)));
         }
     }
 
     private void reach(long index, CompletableFuture<Void> round) {
         if (index < 0) {
-            round.completeExceptionally(noLeader("that member does not lead"));
+            round.completeExceptionally(FailureException.noLeader("that member does not lead"));
         } else {
             await(() -> member.applied() >= index, round);
         }
@@ -270,7 +261,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 })
                 .thenApply(done -> {
                     if (member.term() != term) {
-                        throw noLeader("the leader has changed meanwhile");
+                        throw FailureException.noLeader("the leader has changed meanwhile");
                     }
                     return store.revisionUpTo(last);
                 });

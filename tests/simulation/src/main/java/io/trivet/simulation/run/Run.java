@@ -5,8 +5,6 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.KvRead;
 import io.trivet.simulation.cluster.Cluster;
-import io.trivet.simulation.cluster.NoAnswerException;
-import io.trivet.simulation.cluster.NotSentException;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.statemachine.command.Command;
@@ -71,6 +69,11 @@ public final class Run {
         return calls;
     }
 
+    /** Adds to {@link #calls} one that was sent to a node at some time, and is answered now. */
+    public void answered(int node, Call.Action action, long revision, long sent) {
+        calls.add(new Call(0, "n" + node, action, revision, sent, now()));
+    }
+
     /** What all watches were told. */
     public List<Event> events() {
         return events;
@@ -116,7 +119,7 @@ public final class Run {
                     failure == null
                             ? "is answered" + shown(answer)
                             : "fails: " + Threads.unwrap(failure).getMessage());
-            if (failure != null && !isExpected(Threads.unwrap(failure))) {
+            if (failure != null && !(Threads.unwrap(failure) instanceof FailureException)) {
                 complain(what + " failed with " + Threads.unwrap(failure));
             }
         });
@@ -135,17 +138,10 @@ public final class Run {
                 : "";
     }
 
-    private static boolean isExpected(Throwable failure) {
-        return failure instanceof FailureException
-                || failure instanceof NotSentException
-                || failure instanceof NoAnswerException;
-    }
-
     /** Whether a call that has failed has certainly done nothing. */
     public static boolean hadNoEffect(Throwable failure) {
-        Throwable cause = Threads.unwrap(failure);
-        return cause instanceof NotSentException
-                || (cause instanceof FailureException refused && !(refused.failure() instanceof Failure.Unknown));
+        return Threads.unwrap(failure) instanceof FailureException refused
+                && !(refused.failure() instanceof Failure.Unknown);
     }
 
     /** Has a command applied once: sends it with an idempotency key, through one node after the other, until it is answered. */

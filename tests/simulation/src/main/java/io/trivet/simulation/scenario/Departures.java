@@ -1,19 +1,17 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.put;
+
 import io.trivet.server.service.LockService;
-import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
-import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.Lifetime.Ttl;
 import io.trivet.statemachine.command.LockRequest;
-import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.torture.multikey.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +19,8 @@ import java.util.concurrent.CompletableFuture;
 /** Clients that ask for a lock and leave, at any moment before or after the answer: only those that know of it have the lock. */
 public final class Departures implements Scenario {
     private static final String LOCK = Locks.PREFIX + "departure";
-    private static final byte[] KEY = LOCK.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] KEY = bytes(LOCK);
     private static final Duration TTL = Duration.ofSeconds(60);
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @Override
     public void step(Run run, Random random) {
@@ -51,31 +48,22 @@ public final class Departures implements Scenario {
     /** Writes under the lock, and gives it back. */
     private static void use(Run run, int node, HeldLock lock) {
         String key = run.name("guarded/departure");
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         long sent = run.now();
-        run.once("write under " + LOCK, node, new Command.Put(bytes, bytes, "", Condition.ALWAYS), lock)
-                .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Written) {
-                        run.calls()
-                                .add(new Call(
-                                        0, "n" + node, new Call.Put(key, key), outcome.revision(), sent, run.now()));
-                    } else {
-                        run.complain("a client was told of a lock that it does not have: " + outcome);
-                    }
-                    run.once("release of " + LOCK, node, LockService.unlock(KEY, lock.fencingToken()), null);
-                });
+        run.once("write under " + LOCK, node, put(key, key), lock).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Written) {
+                run.answered(node, new Call.Put(key, key), outcome.revision(), sent);
+            } else {
+                run.complain("a client was told of a lock that it does not have: " + outcome);
+            }
+            run.once("release of " + LOCK, node, LockService.unlock(KEY, lock.fencingToken()), null);
+        });
     }
 
     private static CompletableFuture<Outcome> lock(
             Run run, SimulatedNode node, Duration patience, CompletableFuture<Void> departure) {
-        byte[] ticket = run.name("departing").getBytes(StandardCharsets.UTF_8);
+        byte[] ticket = bytes(run.name("departing"));
         LockRequest wanted = new LockRequest(ticket, ticket, "", new Ttl(TTL.toMillis()), "60s");
-        LockService.Request request = new LockService.Request(
-                KEY,
-                ticket,
-                false,
-                waits -> node.keys().write(new Write(new Command.Lock(KEY, wanted, waits)), TIMEOUT, node.client()));
-        return node.locks().lock(request, patience, TIMEOUT, new WaitingClient(departure, () -> true), node.client());
+        return Requests.lock(node, KEY, wanted, null, patience, departure);
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class Faults implements Scenario {
 
     private static void restartWithFault(Run run, int id, RaftFiles.Fault fault, Duration time) {
         run.cluster().crash(id);
-        run.cluster().damage(id, fault);
+        run.cluster().machine(id).damage(fault);
         run.loop().after(time.toNanos() / 4, () -> run.cluster().start(id));
     }
 
@@ -86,10 +86,10 @@ public final class Faults implements Scenario {
     private static void startWithoutDisk(Run run, int id, Duration time) {
         Cluster cluster = run.cluster();
         cluster.crash(id);
-        cluster.unmount(id);
+        cluster.machine(id).unmount();
         cluster.start(id);
         run.loop().after(time.toNanos(), () -> {
-            cluster.mount(id);
+            cluster.machine(id).mount();
             cluster.start(id);
         });
     }

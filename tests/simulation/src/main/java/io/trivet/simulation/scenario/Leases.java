@@ -1,5 +1,7 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import io.trivet.statemachine.command.Command;
@@ -10,7 +12,6 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.torture.expiry.ExpiryCheck;
 import io.trivet.torture.expiry.Lifetime;
 import io.trivet.torture.multikey.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,13 +52,12 @@ public final class Leases implements Scenario {
             io.trivet.statemachine.command.Lifetime lifetime,
             int renewals) {
         boolean isFirst = one.keys.isEmpty();
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         Condition condition = isFirst ? Condition.ALWAYS : new Condition.Exists();
-        Command put = new Command.Put(bytes, bytes, "", condition, lifetime);
+        Command put = new Command.Put(bytes(key), bytes(key), "", condition, lifetime);
         long sent = run.now();
         run.once("put of " + key + " with " + lifetime, node, put, null).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Written written) {
-                run.calls().add(new Call(0, "n" + node, new Call.Put(key, key), written.revision(), sent, run.now()));
+                run.answered(node, new Call.Put(key, key), written.revision(), sent);
                 if (isFirst) {
                     one.keys.add(key);
                     lifetimes.add(one);
@@ -125,19 +125,17 @@ public final class Leases implements Scenario {
         int before = Objects.requireNonNull(run.cluster().leader());
         int next = (before + 1) % run.cluster().size();
         run.cluster().campaign(next);
-        run.loop()
-                .after(
-                        LAST.toNanos() * 3 / 4,
-                        () -> run.call(
-                                        "lease " + lease,
-                                        next,
-                                        at -> at.leases().lease(lease, Duration.ofSeconds(1), at.client()))
-                                .thenAccept(found -> {
-                                    Integer leader = run.cluster().leader();
-                                    if (found == null && leader != null && leader == next) {
-                                        run.complain("a lease of 2 s ended 1.5 s after a leader began");
-                                    }
-                                }));
+        run.loop().after(LAST.toNanos() * 3 / 4, () -> requireRenewed(run, next, lease));
+    }
+
+    private static void requireRenewed(Run run, int node, long lease) {
+        run.call("lease " + lease, node, at -> at.leases().lease(lease, Duration.ofSeconds(1), at.client()))
+                .thenAccept(found -> {
+                    Integer leader = run.cluster().leader();
+                    if (found == null && leader != null && leader == node) {
+                        run.complain("a lease of 2 s ended 1.5 s after a leader began");
+                    }
+                });
     }
 
     @Override

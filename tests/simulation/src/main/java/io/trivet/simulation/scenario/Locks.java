@@ -1,21 +1,20 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.put;
+
 import io.trivet.server.service.LockService;
-import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Lifetime.Ttl;
 import io.trivet.statemachine.command.LockRequest;
-import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.torture.lock.Holding;
 import io.trivet.torture.lock.LockCheck;
 import io.trivet.torture.multikey.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,6 @@ public final class Locks implements Scenario {
     private static final int LOCKS = 2;
     private static final int SHORTEST_MILLIS = 200;
     private static final int LONGEST_MILLIS = 1_500;
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final List<Holding> holdings = new ArrayList<>();
 
@@ -40,33 +38,14 @@ public final class Locks implements Scenario {
         Duration ttl = Duration.ofMillis(SHORTEST_MILLIS + random.nextInt(LONGEST_MILLIS - SHORTEST_MILLIS));
         Duration patience = random.nextInt(3) == 0 ? Duration.ZERO : ttl.multipliedBy(2);
         String client = run.name("client");
-        byte[] ticket = client.getBytes(StandardCharsets.UTF_8);
-        byte[] key = lock.getBytes(StandardCharsets.UTF_8);
+        byte[] ticket = bytes(client);
         LockRequest wanted = new LockRequest(ticket, ticket, "", new Ttl(ttl.toMillis()), ttl.toMillis() + "ms");
         IdempotencyKey name = new IdempotencyKey(ticket, ticket);
         long sent = run.now();
         run.untilAnswered(
                         "lock of " + lock + " for " + client,
                         random.nextInt(run.cluster().size()),
-                        node -> node.locks()
-                                .lock(
-                                        new LockService.Request(
-                                                key,
-                                                ticket,
-                                                true,
-                                                waits -> node.keys()
-                                                        .write(
-                                                                new Write(
-                                                                        new Command.Lock(key, wanted, waits),
-                                                                        null,
-                                                                        name,
-                                                                        null),
-                                                                TIMEOUT,
-                                                                node.client())),
-                                        patience,
-                                        TIMEOUT,
-                                        new WaitingClient(new CompletableFuture<>(), () -> true),
-                                        node.client()))
+                        node -> Requests.lock(node, bytes(lock), wanted, name, patience, new CompletableFuture<>()))
                 .thenAccept(answer -> {
                     Outcome outcome = answer instanceof Outcome.Replayed replayed ? replayed.before() : answer;
                     if (outcome instanceof Outcome.Locked locked) {
@@ -98,12 +77,11 @@ public final class Locks implements Scenario {
 
     private static void release(Run run, int node, Holding holding) {
         holding.released(run.now());
-        byte[] key = holding.lock.getBytes(StandardCharsets.UTF_8);
-        run.once("release of " + holding.lock, node, LockService.unlock(key, holding.token), null);
+        run.once("release of " + holding.lock, node, LockService.unlock(bytes(holding.lock), holding.token), null);
     }
 
     private void renew(Run run, Random random, int node, Holding holding, Duration ttl) {
-        byte[] key = holding.lock.getBytes(StandardCharsets.UTF_8);
+        byte[] key = bytes(holding.lock);
         long sent = run.now();
         run.once("renewal of " + holding.lock, node, new Command.RenewLock(key, holding.token, 0, ""), null)
                 .thenAccept(outcome -> {
@@ -119,15 +97,13 @@ public final class Locks implements Scenario {
     private void write(Run run, Random random, int node, Holding holding, Duration ttl) {
         String key = "guarded/" + holding.lock;
         String value = run.name("guarded");
-        Command put = new Command.Put(
-                key.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS);
-        HeldLock lock = new HeldLock(holding.lock.getBytes(StandardCharsets.UTF_8), holding.token);
+        HeldLock lock = new HeldLock(bytes(holding.lock), holding.token);
         long sent = run.now();
-        run.once("write under " + holding.lock, node, put, lock).thenAccept(outcome -> {
+        run.once("write under " + holding.lock, node, put(key, value), lock).thenAccept(outcome -> {
             boolean isAccepted = outcome instanceof Outcome.Written;
             holding.writes.add(new Holding.Guarded(outcome.revision(), isAccepted));
             if (isAccepted) {
-                run.calls().add(new Call(0, "n" + node, new Call.Put(key, value), outcome.revision(), sent, run.now()));
+                run.answered(node, new Call.Put(key, value), outcome.revision(), sent);
                 hold(run, random, holding, ttl);
             }
         });

@@ -1,5 +1,8 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.put;
+
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -8,13 +11,10 @@ import io.trivet.server.service.watch.Watcher;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
-import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.torture.multikey.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -34,17 +34,14 @@ public final class QuickWatches implements Scenario {
         }
         int node = random.nextInt(run.cluster().size());
         String key = run.name(PREFIX);
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         long sent = run.now();
         boolean[] isTold = {false};
         run.call("watch and put of " + key, node, at -> {
-                    watch(at, bytes, isTold);
-                    Command put = new Command.Put(bytes, bytes, "", Condition.ALWAYS);
-                    return at.keys().write(new Write(put), TIMEOUT, at.client());
+                    watch(at, bytes(key), isTold);
+                    return at.keys().write(new Write(put(key, key)), TIMEOUT, at.client());
                 })
                 .thenAccept(outcome -> {
-                    run.calls()
-                            .add(new Call(0, "n" + node, new Call.Put(key, key), outcome.revision(), sent, run.now()));
+                    run.answered(node, new Call.Put(key, key), outcome.revision(), sent);
                     run.loop().after(TIMEOUT.toNanos(), () -> requireTold(run, key, outcome, isTold[0]));
                 });
     }

@@ -1,5 +1,9 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.put;
+import static io.trivet.simulation.scenario.Requests.text;
+
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
@@ -13,7 +17,6 @@ import io.trivet.torture.history.HistoryChecker;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.OperationBuilder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -77,10 +80,6 @@ public final class Records implements Scenario {
         return Operation.asked(clients++, "n" + node, key, kind, run.now());
     }
 
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
     private void write(
             Run run,
             int node,
@@ -105,9 +104,9 @@ public final class Records implements Scenario {
 
     /** Writes with an idempotency key, which is repeated until it is answered. */
     private void once(Run run, int node, String key, String value) {
-        Command put = new Command.Put(bytes(key), bytes(value), "", Condition.ALWAYS);
         OperationBuilder write = asked(run, node, key, Kind.WRITE).value(value);
-        CompletableFuture<Outcome> answer = run.once("WRITE of " + key + " to " + value + ", once", node, put, null);
+        CompletableFuture<Outcome> answer =
+                run.once("WRITE of " + key + " to " + value + ", once", node, put(key, value), null);
         ended(run, write, key, value, answer);
     }
 
@@ -163,8 +162,7 @@ public final class Records implements Scenario {
         if (answer.record() == null) {
             read.showsNothing().revisions(0, answer.revision());
         } else {
-            read.shows(new String(answer.record().value(), StandardCharsets.UTF_8))
-                    .revisions(answer.record().modRevision(), answer.revision());
+            read.shows(text(answer.record().value())).revisions(answer.record().modRevision(), answer.revision());
         }
     }
 

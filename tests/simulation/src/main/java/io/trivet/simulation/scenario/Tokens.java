@@ -1,17 +1,18 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.put;
+
 import io.trivet.server.service.ReadOptions;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.torture.multikey.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -50,18 +51,14 @@ public final class Tokens implements Scenario {
 
     private static CompletableFuture<Void> write(Run run, int node, TokenVersion token, boolean isAllowed) {
         String key = run.name("allowed/");
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        Write put = new Write(
-                new Command.Put(bytes, bytes, "", Condition.ALWAYS), token, new IdempotencyKey(bytes, bytes), null);
+        Write put = new Write(put(key, key), token, new IdempotencyKey(bytes(key), bytes(key)), null);
         long sent = run.now();
         return run.untilAnswered("put with " + token.id(), node, at -> at.keys().write(put, TIMEOUT, at.client()))
                 .thenAccept(answer -> {
                     Outcome outcome = answer instanceof Outcome.Replayed replayed ? replayed.before() : answer;
                     boolean isDone = outcome instanceof Outcome.Written;
                     if (isDone) {
-                        run.calls()
-                                .add(new Call(
-                                        0, "n" + node, new Call.Put(key, key), outcome.revision(), sent, run.now()));
+                        run.answered(node, new Call.Put(key, key), outcome.revision(), sent);
                     }
                     if (isDone != isAllowed) {
                         run.complain(

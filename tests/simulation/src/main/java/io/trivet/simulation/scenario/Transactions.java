@@ -1,5 +1,8 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.text;
+
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.simulation.run.Run;
@@ -19,7 +22,6 @@ import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.Item;
 import io.trivet.torture.multikey.Keys;
 import io.trivet.torture.multikey.Replay;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Transfers between accounts, a queue, and lists of both: all of them agree with one order of revisions. */
 public final class Transactions implements Scenario {
@@ -89,10 +92,6 @@ public final class Transactions implements Scenario {
         return Long.toString(Long.parseLong(account.value()) + by);
     }
 
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
     private static void transact(Run run, int node, Map<String, Long> compared, Map<String, String> puts) {
         List<Comparison> compare = new ArrayList<>();
         compared.forEach((key, revision) -> compare.add(new Comparison.NumberIs(
@@ -126,21 +125,12 @@ public final class Transactions implements Scenario {
         });
     }
 
-    private interface Answer {
-        Call.Action of(Outcome.Transacted done);
-    }
-
-    private static void write(Run run, int node, Command.Transaction transaction, Answer answer) {
+    private static void write(
+            Run run, int node, Command.Transaction transaction, Function<Outcome.Transacted, Call.Action> answer) {
         long sent = run.now();
         run.once("transaction " + names(transaction), node, transaction, null)
-                .thenAccept(outcome -> run.calls()
-                        .add(new Call(
-                                0,
-                                "n" + node,
-                                answer.of((Outcome.Transacted) outcome),
-                                outcome.revision(),
-                                sent,
-                                run.now())));
+                .thenAccept(outcome ->
+                        run.answered(node, answer.apply((Outcome.Transacted) outcome), outcome.revision(), sent));
     }
 
     private static List<String> names(Command.Transaction transaction) {
@@ -158,9 +148,7 @@ public final class Transactions implements Scenario {
         return pages(run, node, first, isStale, items).thenApply(revision -> {
             io.trivet.torture.client.ReadOptions options =
                     new io.trivet.torture.client.ReadOptions(isStale, 0, 0, null);
-            run.calls()
-                    .add(new Call(
-                            0, "n" + node, new Call.Listing(prefix, options, 1, items), revision, sent, run.now()));
+            run.answered(node, new Call.Listing(prefix, options, 1, items), revision, sent);
             return items;
         });
     }
@@ -170,7 +158,7 @@ public final class Transactions implements Scenario {
         Consistency consistency = isStale ? Consistency.STALE : Consistency.LINEARIZABLE;
         ReadOptions options = new ReadOptions(consistency, null, request.revision(), 0, Duration.ofSeconds(1));
         return run.call(
-                        "list of " + new String(request.range().start(), StandardCharsets.UTF_8),
+                        "list of " + text(request.range().start()),
                         node,
                         at -> at.lists().list(request, options, at.client()))
                 .thenCompose(answer -> {
@@ -188,9 +176,7 @@ public final class Transactions implements Scenario {
 
     private static Item item(ListResult.Item found) {
         return new Item(
-                new String(found.key(), StandardCharsets.UTF_8),
-                new String(found.record().value(), StandardCharsets.UTF_8),
-                found.record().modRevision());
+                text(found.key()), text(found.record().value()), found.record().modRevision());
     }
 
     @Override

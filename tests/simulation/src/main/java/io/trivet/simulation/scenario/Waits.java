@@ -1,15 +1,15 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.put;
+
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.run.Run;
 import io.trivet.simulation.run.Scenario;
-import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.torture.multikey.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads that wait for a change: none misses one, after any fault. */
 public final class Waits implements Scenario {
     private static final String KEY = "wait/key";
-    private static final byte[] BYTES = KEY.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] BYTES = bytes(KEY);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** After a change, while nothing fails. */
@@ -41,10 +41,8 @@ public final class Waits implements Scenario {
     private static CompletableFuture<Void> change(Run run, int node) {
         long sent = run.now();
         String value = run.name("wait");
-        Command put = new Command.Put(BYTES, value.getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS);
-        return run.once("put of " + KEY, node, put, null)
-                .thenAccept(outcome -> run.calls()
-                        .add(new Call(0, "n" + node, new Call.Put(KEY, value), outcome.revision(), sent, run.now())));
+        return run.once("put of " + KEY, node, put(KEY, value), null)
+                .thenAccept(outcome -> run.answered(node, new Call.Put(KEY, value), outcome.revision(), sent));
     }
 
     /** Waits until the record is another one than the node has now. */
@@ -71,17 +69,10 @@ public final class Waits implements Scenario {
         for (int node = 0; node < run.cluster().size(); node++) {
             last.add(await(run, node, PATIENCE));
         }
-        run.loop()
-                .after(
-                        LATEST.toNanos(),
-                        () -> change(run, 0)
-                                .thenRun(() -> run.loop()
-                                        .after(
-                                                LATEST.toNanos(),
-                                                () -> last.stream()
-                                                        .filter(wait -> !wait.isDone())
-                                                        .forEach(wait -> run.complain(
-                                                                "a read still waits long after the change of "
-                                                                        + KEY)))));
+        Runnable check = () -> last.stream()
+                .filter(wait -> !wait.isDone())
+                .forEach(wait -> run.complain("a read still waits long after the change of " + KEY));
+        long latest = LATEST.toNanos();
+        run.loop().after(latest, () -> change(run, 0).thenRun(() -> run.loop().after(latest, check)));
     }
 }

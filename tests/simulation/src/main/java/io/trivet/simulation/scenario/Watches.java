@@ -1,5 +1,8 @@
 package io.trivet.simulation.scenario;
 
+import static io.trivet.simulation.scenario.Requests.bytes;
+import static io.trivet.simulation.scenario.Requests.text;
+
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -15,7 +18,6 @@ import io.trivet.torture.multikey.Replay;
 import io.trivet.torture.watch.Event;
 import io.trivet.torture.watch.Told;
 import io.trivet.torture.watch.WatchCheck;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +82,7 @@ public final class Watches implements Scenario {
         void connect() {
             int connection = ++connections;
             int at = node;
-            WatchedKeys keys = WatchedKeys.of(KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.UTF_8)));
+            WatchedKeys keys = WatchedKeys.of(KeyRange.ofPrefix(bytes(prefix)));
             WatchRequest request = new WatchRequest(keys, Start.BEHIND, last, false, Long.MAX_VALUE);
             run.<Void>call(
                             "watch of \"" + prefix + "\" behind " + last,
@@ -161,9 +163,5 @@ public final class Watches implements Scenario {
                 }
             }
         }
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 }
