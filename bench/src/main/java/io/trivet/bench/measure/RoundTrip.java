@@ -5,16 +5,18 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.workload.Burst;
 import io.trivet.torture.workload.DataSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Measures with a million keys how long it takes to restart after SIGKILL, to make a backup, to restore it on three
@@ -139,20 +141,16 @@ final class RoundTrip {
     }
 
     private static Duration load(EtcdCluster cluster) {
-        Semaphore permits = new Semaphore(TRANSACTIONS_IN_FLIGHT);
-        long start = System.nanoTime();
-        for (int first = 0; first < DATA.keys(); first += PUTS_A_TRANSACTION) {
-            String transaction = transaction(first, Math.min(DATA.keys(), first + PUTS_A_TRANSACTION));
-            permits.acquireUninterruptibly();
-            cluster.transactAsync(first / PUTS_A_TRANSACTION, transaction).whenComplete((answer, failure) -> {
-                if (failure != null) {
-                    throw new IllegalStateException("a transaction failed", failure);
-                }
-                permits.release();
-            });
-        }
-        permits.acquireUninterruptibly(TRANSACTIONS_IN_FLIGHT);
-        return Duration.ofNanos(System.nanoTime() - start);
+        List<CompletableFuture<?>> sent = new ArrayList<>();
+        int transactions = (DATA.keys() + PUTS_A_TRANSACTION - 1) / PUTS_A_TRANSACTION;
+        Duration took = Burst.run(transactions, TRANSACTIONS_IN_FLIGHT, number -> {
+            int first = number * PUTS_A_TRANSACTION;
+            int end = Math.min(DATA.keys(), first + PUTS_A_TRANSACTION);
+            sent.add(cluster.transactAsync(number, transaction(first, end)));
+            return sent.get(number);
+        });
+        sent.forEach(CompletableFuture::join); // throws if one has failed
+        return took;
     }
 
     private static String transaction(int first, int end) {

@@ -1,6 +1,5 @@
 package io.trivet.torture.workload;
 
-import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.Unchecked;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +20,12 @@ public final class Burst {
      * @return how long it took
      * @throws IllegalStateException when no call ends for a minute
      */
-    public static Duration run(int count, int inFlight, IntFunction<CompletableFuture<Reply>> call) {
+    public static Duration run(int count, int inFlight, IntFunction<CompletableFuture<?>> call) {
         Semaphore permits = new Semaphore(inFlight);
         long start = System.nanoTime();
         for (int i = 0; i < count; i++) {
             acquire(permits, 1, i);
-            CompletableFuture<Reply> unused = call.apply(i).whenComplete((reply, failure) -> permits.release());
+            CompletableFuture<?> unused = call.apply(i).whenComplete((reply, failure) -> permits.release());
         }
         acquire(permits, inFlight, count);
         return Duration.ofNanos(System.nanoTime() - start);
