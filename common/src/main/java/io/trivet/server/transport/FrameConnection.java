@@ -2,13 +2,13 @@ package io.trivet.server.transport;
 
 import io.trivet.server.concurrent.Scheduler;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -148,12 +148,8 @@ final class FrameConnection {
     }
 
     /** Runs a task on the I/O thread, unless that is about to end, and the connection with it. */
-    void later(int millis, Runnable task) {
-        try {
-            connection.getIoThread().executeAfter(task, millis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            return;
-        }
+    void later(Duration time, Runnable task) {
+        IoThreads.after(connection.getIoThread(), time, task);
     }
 
     /** How long nothing has arrived, in nanoseconds. */
@@ -316,12 +312,6 @@ final class FrameConnection {
         } else {
             identified = true;
             receiver.identified();
-        }
-    }
-
-    private static final class ProtocolException extends Exception {
-        ProtocolException(String message) {
-            super(message);
         }
     }
 }

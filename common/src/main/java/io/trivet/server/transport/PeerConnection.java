@@ -54,7 +54,7 @@ public final class PeerConnection implements AutoCloseable {
      * After a stall of this node or its I/O thread, messages may have arrived that were not read yet. The thread reads
      * them between two tasks, so this waits for two tasks.
      */
-    private static final int READING_MILLIS = 100;
+    private static final Duration READING = Duration.ofMillis(100);
 
     private final Scheduler scheduler;
     private final IoThreads threads;
@@ -239,14 +239,7 @@ public final class PeerConnection implements AutoCloseable {
         IoFuture<StreamConnection> future = threads.worker().openStreamConnection(address, null, SOCKET);
         if (future.await(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) == IoFuture.Status.WAITING) {
             future.cancel();
-            future.addNotifier(
-                    new IoFuture.HandlingNotifier<StreamConnection, Void>() {
-                        @Override
-                        public void handleDone(StreamConnection late, Void ignored) {
-                            IoUtils.safeClose(late);
-                        }
-                    },
-                    null);
+            future.addNotifier(IoUtils.closingNotifier(), null); // it may be opened all the same
             throw new IOException("timed out");
         }
         return future.get();
@@ -293,19 +286,22 @@ public final class PeerConnection implements AutoCloseable {
             connection = FrameConnection.opened(scheduler, opened, this);
         }
 
-        void ask(Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
+        /** Returns a future that ends as the request does, once the callback has run. */
+        CompletableFuture<Message> ask(
+                Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
             long call = calls.incrementAndGet();
             CompletableFuture<Message> answer = new CompletableFuture<>();
             pending.put(call, answer);
-            deadline.bound(answer, this::late).whenComplete((answered, failure) -> {
-                pending.remove(call);
-                if (failure == null) {
-                    callback.accept(answered, null);
-                } else {
-                    callback.accept(null, Threads.unwrap(failure));
-                    checkLater(0);
-                }
-            });
+            CompletableFuture<Message> ended = deadline.bound(answer, this::late)
+                    .whenComplete((answered, failure) -> {
+                        pending.remove(call);
+                        if (failure == null) {
+                            callback.accept(answered, null);
+                        } else {
+                            callback.accept(null, Threads.unwrap(failure));
+                            checkLater(0);
+                        }
+                    });
             if (askedAt == 0) {
                 askedAt = scheduler.nanoTime();
             }
@@ -315,6 +311,7 @@ public final class PeerConnection implements AutoCloseable {
                 connection.close();
                 answer.completeExceptionally(lost());
             }
+            return ended;
         }
 
         private UnansweredException late() {
@@ -326,16 +323,9 @@ public final class PeerConnection implements AutoCloseable {
          * that matters may be sent before, or it would not be known whether it arrived.
          */
         void awaitAcceptance(String refusal) throws IOException {
-            CompletableFuture<Message> accepted = new CompletableFuture<>();
-            ask(Message.HELLO, Deadline.after(HANDSHAKE_TIMEOUT, scheduler), (answer, failure) -> {
-                if (failure == null) {
-                    accepted.complete(Message.HELLO);
-                } else {
-                    accepted.completeExceptionally(failure);
-                }
-            });
+            Deadline deadline = Deadline.after(HANDSHAKE_TIMEOUT, scheduler);
             try {
-                accepted.join();
+                ask(Message.HELLO, deadline, (answer, failure) -> {}).join();
             } catch (CompletionException e) {
                 boolean isSilent = connection.isOpen();
                 connection.close();
@@ -345,8 +335,7 @@ public final class PeerConnection implements AutoCloseable {
 
         private void checkLater(long nanos) {
             if (isChecked.compareAndSet(false, true)) {
-                int millis = (int) TimeUnit.NANOSECONDS.toMillis(nanos) + READING_MILLIS;
-                connection.later(millis, () -> connection.later(READING_MILLIS, this::closeIfSilent));
+                connection.later(READING.plusNanos(nanos), () -> connection.later(READING, this::closeIfSilent));
             }
         }
 

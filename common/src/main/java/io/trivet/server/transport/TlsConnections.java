@@ -5,12 +5,9 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ExecutorService;
-import javax.net.ssl.SSLSession;
-import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 
 /** Puts TLS on the connections of one kind, clients' or members'. Thread-safe. */
@@ -58,43 +55,12 @@ public final class TlsConnections implements AutoCloseable {
      * @param protocols that can be spoken inside, the preferred first; none when there is no choice
      */
     public void accept(StreamConnection connection, Duration limit, TlsHandshake.Outcome outcome, String... protocols) {
-        TlsHandshake.start(connection, files.accepting(protocols), computations, limit, new Checked(outcome));
+        new TlsHandshake(connection, files, files.accepting(protocols), computations, outcome).start(limit);
     }
 
     /** Takes over a connection that this node has opened, until the outcome is known. */
     void connect(StreamConnection connection, Duration limit, TlsHandshake.Outcome outcome) {
-        TlsHandshake.start(connection, files.connecting(), computations, limit, new Checked(outcome));
-    }
-
-    /** Passes a connection on only if the other side is allowed, and before anything is read from it. */
-    private final class Checked implements TlsHandshake.Outcome {
-        private final TlsHandshake.Outcome next;
-
-        Checked(TlsHandshake.Outcome next) {
-            this.next = next;
-        }
-
-        @Override
-        public void encrypted(StreamConnection connection, SSLSession session) {
-            try {
-                files.checkPeer(session);
-            } catch (IOException e) {
-                IoUtils.safeClose(connection);
-                next.failed(connection, e);
-                return;
-            }
-            next.encrypted(connection, session);
-        }
-
-        @Override
-        public void plain(StreamConnection connection) {
-            next.plain(connection);
-        }
-
-        @Override
-        public void failed(StreamConnection connection, IOException reason) {
-            next.failed(connection, reason);
-        }
+        new TlsHandshake(connection, files, files.connecting(), computations, outcome).start(limit);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.trivet.server.transport;
 
+import io.trivet.server.tls.TlsFiles;
 import io.trivet.server.tls.TlsProblem;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class TlsHandshake {
     private final StreamConnection connection;
     private final ConduitStreamSourceChannel source;
     private final ConduitStreamSinkChannel sink;
+    private final TlsFiles files;
     private final SSLEngine engine;
     private final Executor computations;
     private final Outcome outcome;
@@ -61,10 +63,16 @@ public final class TlsHandshake {
         void failed(StreamConnection connection, IOException reason);
     }
 
-    private TlsHandshake(StreamConnection connection, SSLEngine engine, Executor computations, Outcome outcome) {
+    /**
+     * @param files decide whether the other side is allowed
+     * @param computations runs them, or rejects them when there are too many
+     */
+    TlsHandshake(
+            StreamConnection connection, TlsFiles files, SSLEngine engine, Executor computations, Outcome outcome) {
         this.connection = connection;
         this.source = connection.getSourceChannel();
         this.sink = connection.getSinkChannel();
+        this.files = files;
         this.engine = engine;
         this.computations = computations;
         this.outcome = outcome;
@@ -73,13 +81,10 @@ public final class TlsHandshake {
     /**
      * Begins; the connection must not be used until it is handed over.
      *
-     * @param computations runs them, or rejects them when there are too many
      * @param limit after which the connection is closed
      */
-    static void start(
-            StreamConnection connection, SSLEngine engine, Executor computations, Duration limit, Outcome outcome) {
-        TlsHandshake handshake = new TlsHandshake(connection, engine, computations, outcome);
-        handshake.onIoThread(() -> handshake.start(limit));
+    void start(Duration limit) {
+        onIoThread(() -> takeOver(limit));
     }
 
     /** Unless the thread is about to end, and the connection with it. */
@@ -91,7 +96,7 @@ public final class TlsHandshake {
         }
     }
 
-    private void start(Duration limit) {
+    private void takeOver(Duration limit) {
         try {
             timeout = connection.getIoThread().executeAfter(this::cutOff, limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
@@ -249,11 +254,18 @@ public final class TlsHandshake {
         }
     }
 
+    /** Passes the connection on only if the other side is allowed, and before anything is read from it. */
     private void finish() {
         end();
         TlsSink encrypting = new TlsSink(sink.getConduit(), engine);
         source.setConduit(new TlsSource(source.getConduit(), engine, encrypting, received));
         sink.setConduit(encrypting);
+        try {
+            files.checkPeer(engine.getSession());
+        } catch (IOException e) {
+            fail(e);
+            return;
+        }
         outcome.encrypted(connection, engine.getSession());
     }
 
