@@ -30,58 +30,37 @@ final class CertificateCheck {
     /**
      * For a listener of clients. Whose certificates they accept is not known here.
      *
-     * @throws TlsException when none of them can accept it
+     * @throws CertificateException when none of them can accept it
      */
-    static void forClients(KeyMaterial material) throws TlsException {
+    static void forClients(KeyMaterial material) throws TlsException, CertificateException {
         X509Certificate own = material.ownCertificate();
-        try {
-            own.checkValidity();
-            boolean[] bits = own.getKeyUsage();
-            if (isSelfSigned(own)) {
-                return;
-            } else if (!isForServers(own)) {
-                throw new CertificateException(TlsProblem.NOT_FOR_SERVERS);
-            } else if (bits != null && TLS_BITS.stream().noneMatch(bit -> bits[bit])) {
-                throw new CertificateException("its certificate is not for TLS (keyUsage)");
-            }
-        } catch (CertificateException e) {
-            throw refused(material, e);
+        own.checkValidity();
+        boolean[] bits = own.getKeyUsage();
+        if (isSelfSigned(own)) {
+            return;
+        } else if (!isForServers(own)) {
+            throw new CertificateException(TlsProblem.NOT_FOR_SERVERS);
+        } else if (bits != null && TLS_BITS.stream().noneMatch(bit -> bits[bit])) {
+            throw new CertificateException("its certificate is not for TLS (keyUsage)");
         }
     }
 
     /**
      * For members, which have the same authorities as this one, and connect to each other in both directions.
      *
-     * @throws TlsException when they cannot accept it
+     * @throws CertificateException when they cannot accept it
      */
-    static void forMembers(KeyMaterial material) throws TlsException {
+    static void forMembers(KeyMaterial material) throws TlsException, CertificateException {
         PemFile authorities = material.authorities();
         X509Certificate[] chain = material.ownChain();
         if (authorities == null || isSelfSigned(chain[0])) {
             return;
         }
-        try {
-            for (TrustManager manager : KeyMaterial.trustManagers(authorities)) {
-                if (manager instanceof X509TrustManager others) {
-                    others.checkServerTrusted(chain, "UNKNOWN"); // as in TLS 1.3
-                    others.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
-                }
+        for (TrustManager manager : KeyMaterial.trustManagers(authorities)) {
+            if (manager instanceof X509TrustManager others) {
+                others.checkServerTrusted(chain, "UNKNOWN"); // as in TLS 1.3
+                others.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
             }
-        } catch (CertificateException e) {
-            throw refused(material, e);
-        }
-    }
-
-    /**
-     * For members, which allow the same names as this one.
-     *
-     * @throws TlsException when they do not take it for a member's
-     */
-    static void asMember(KeyMaterial material, List<String> allowedNames) throws TlsException {
-        try {
-            requireMember(material.ownCertificate(), allowedNames);
-        } catch (CertificateException e) {
-            throw refused(material, e);
         }
     }
 
@@ -119,9 +98,5 @@ final class CertificateCheck {
 
     private static boolean isSelfSigned(X509Certificate certificate) {
         return certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
-    }
-
-    private static TlsException refused(KeyMaterial material, CertificateException e) {
-        return new TlsException("others would refuse " + material.certificate() + ": " + TlsProblem.of(e), e);
     }
 }

@@ -111,7 +111,7 @@ record PemFile(Path path, String text) {
     private byte[] ecKey(byte[] content) throws TlsException {
         byte[] key = Pkcs8.ofEcKey(content);
         if (key == null) {
-            throw new TlsException(path + " has an EC key that does not name its curve" + advice("pkey"), null);
+            throw new TlsException(path + " has an EC key that does not name its curve" + advice(), null);
         }
         return key;
     }
@@ -130,11 +130,11 @@ record PemFile(Path path, String text) {
     }
 
     private TlsException encrypted() {
-        return new TlsException(path + " has an encrypted key, which a node cannot open" + advice("pkey"), null);
+        return new TlsException(path + " has an encrypted key, which a node cannot open" + advice(), null);
     }
 
-    private String advice(String command) {
-        return "; write it anew with: openssl " + command + " -in " + path + " -out NEW_FILE";
+    private String advice() {
+        return "; write it anew with: openssl pkey -in " + path + " -out NEW_FILE";
     }
 
     /** What people mistake for a PEM file. */

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -28,8 +27,7 @@ public final class TlsFiles {
 
     static {
         // The JVM reads it when TLS is first used. No client needs such a second handshake, and only the first is
-        // prepared
-        // for.
+        // prepared for.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }
 
@@ -56,9 +54,13 @@ public final class TlsFiles {
         this.section = section;
         this.config = config;
         this.clock = clock;
-        this.current = read();
-        this.context = current.context();
-        this.certificate = current.ownCertificate();
+        try {
+            this.current = read();
+            this.context = current.context();
+            this.certificate = current.ownCertificate();
+        } catch (TlsException e) {
+            throw in(section, e);
+        }
     }
 
     /**
@@ -72,14 +74,13 @@ public final class TlsFiles {
     }
 
     static TlsFiles open(String section, NodeConfig.Tls config, InstantSource clock) throws TlsException {
+        TlsFiles files = new TlsFiles(section, config, clock);
         try {
-            TlsFiles files = new TlsFiles(section, config, clock);
-            files.firstRefusal()
-                    .ifPresent(refusal -> LOG.warn("{} needs another certificate: {}", section, refusal.getMessage()));
-            return files;
+            files.requireAcceptable();
         } catch (TlsException e) {
-            throw in(section, e);
+            LOG.warn("{} needs another certificate: {}", section, e.getMessage());
         }
+        return files;
     }
 
     /**
@@ -89,11 +90,9 @@ public final class TlsFiles {
      * @throws TlsException when they cannot, or the files cannot be used
      */
     public static void check(String section, NodeConfig.Tls config) throws TlsException {
+        TlsFiles files = new TlsFiles(section, config, InstantSource.system());
         try {
-            TlsFiles files = new TlsFiles(section, config, InstantSource.system());
-            for (Check check : files.checks()) {
-                check.run(files.current);
-            }
+            files.requireAcceptable();
         } catch (TlsException e) {
             throw in(section, e);
         }
@@ -105,30 +104,39 @@ public final class TlsFiles {
 
     /** One reason for which others may refuse a certificate. */
     private interface Check {
-        void run(KeyMaterial material) throws TlsException;
+        void run(KeyMaterial material) throws TlsException, CertificateException;
 
-        default Optional<TlsException> refusal(KeyMaterial material) {
+        default void require(KeyMaterial material) throws TlsException {
             try {
                 run(material);
-                return Optional.empty();
-            } catch (TlsException e) {
-                return Optional.of(e);
+            } catch (CertificateException e) {
+                throw new TlsException("others would refuse " + material.certificate() + ": " + TlsProblem.of(e), e);
+            }
+        }
+
+        default boolean passes(KeyMaterial material) {
+            try {
+                run(material);
+                return true;
+            } catch (TlsException | CertificateException e) {
+                return false;
             }
         }
     }
 
+    /** Other members allow the same names as this one. */
     private List<Check> checks() {
         return section.equals(OF_MEMBERS)
                 ? List.of(
                         CertificateCheck::forMembers,
-                        material -> CertificateCheck.asMember(material, config.allowedNames()))
+                        material -> CertificateCheck.requireMember(material.ownCertificate(), config.allowedNames()))
                 : List.of(CertificateCheck::forClients);
     }
 
-    private Optional<TlsException> firstRefusal() {
-        return checks().stream()
-                .flatMap(check -> check.refusal(current).stream())
-                .findFirst();
+    private void requireAcceptable() throws TlsException {
+        for (Check check : checks()) {
+            check.require(current);
+        }
     }
 
     private KeyMaterial read() throws TlsException {
@@ -143,8 +151,8 @@ public final class TlsFiles {
                 SSLContext next = found.context();
                 for (Check check : checks()) {
                     // If the current one fails a check too, others do not apply that check, or refuse both.
-                    if (check.refusal(current).isEmpty()) {
-                        check.run(found);
+                    if (check.passes(current)) {
+                        check.require(found);
                     }
                 }
                 context = next;
