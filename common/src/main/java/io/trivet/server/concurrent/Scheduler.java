@@ -28,7 +28,9 @@ public interface Scheduler {
     TimerThread timer(String name);
 
     /** A pool whose queue is unbounded, so the caller must limit what it submits. */
-    ExecutorService pool(String name, int threads);
+    default ExecutorService pool(String name, int threads) {
+        return pool(name, threads, Integer.MAX_VALUE);
+    }
 
     /** A pool that rejects tasks once this many are queued. */
     ExecutorService pool(String name, int threads, int maxQueued);

@@ -26,11 +26,6 @@ public final class SystemScheduler implements Scheduler {
     }
 
     @Override
-    public ExecutorService pool(String name, int threads) {
-        return Threads.pool(name, threads);
-    }
-
-    @Override
     public ExecutorService pool(String name, int threads, int maxQueued) {
         return Threads.pool(name, threads, maxQueued);
     }

@@ -1,6 +1,5 @@
 package io.trivet.server.concurrent;
 
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -18,14 +17,15 @@ public final class Threads {
 
     /** A pool whose queue is unbounded, so the caller must limit what it submits. */
     public static ThreadPoolExecutor pool(String name, int threads) {
-        return idle(new ThreadPoolExecutor(
-                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name)));
+        return pool(name, threads, Integer.MAX_VALUE);
     }
 
     /** A pool that rejects tasks once this many are queued. */
     public static ThreadPoolExecutor pool(String name, int threads, int maxQueued) {
-        return idle(new ThreadPoolExecutor(
-                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxQueued), named(name)));
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxQueued), named(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Names threads {@code name-1}, {@code name-2}, … */
@@ -55,10 +55,5 @@ public final class Threads {
     /** The failure of a future without the wrapper that {@link java.util.concurrent.CompletableFuture} adds. */
     public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    private static ThreadPoolExecutor idle(ThreadPoolExecutor pool) {
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 }

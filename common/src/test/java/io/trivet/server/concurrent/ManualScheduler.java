@@ -58,11 +58,6 @@ public final class ManualScheduler implements Scheduler {
     }
 
     @Override
-    public ExecutorService pool(String name, int threads) {
-        return new ManualThread(this);
-    }
-
-    @Override
     public ExecutorService pool(String name, int threads, int maxQueued) {
         return new ManualThread(this);
     }

@@ -51,15 +51,10 @@ public final class SimulatedScheduler implements Scheduler {
         return new TimerThread(thread(thread));
     }
 
-    @Override
-    public ExecutorService pool(String thread, int threads) {
-        return new SimulatedThread(this, loop.random(name + " " + thread), threads);
-    }
-
-    /** Rejects nothing, as no service has such a pool. */
+    /** Rejects nothing, as no service limits its queue. */
     @Override
     public ExecutorService pool(String thread, int threads, int maxQueued) {
-        return pool(thread, threads);
+        return new SimulatedThread(this, loop.random(name + " " + thread), threads);
     }
 
     /** A thread that runs its tasks in their order. */
