@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -46,8 +47,11 @@ final class Addresses {
      * invalid.
      */
     private static @Nullable String canonical(String ipv6) {
-        InetAddress literal = ipv6(ipv6);
-        if (literal == null) {
+        InetAddress literal;
+        try {
+            // Java parses a host in brackets as an IPv6 literal, and never looks it up as a name.
+            literal = InetAddress.getByName("[" + ipv6 + "]");
+        } catch (UnknownHostException e) {
             return null;
         }
         String groups = literal.getHostAddress();
@@ -71,23 +75,6 @@ final class Addresses {
         return UNBRACKETED.matcher(text).matches() ? IPV6_IN_YAML : "";
     }
 
-    static boolean isWildcard(String host) {
-        if (host.indexOf(':') < 0) {
-            return host.equals("0.0.0.0");
-        }
-        InetAddress literal = ipv6(host);
-        return literal != null && literal.isAnyLocalAddress();
-    }
-
-    /** Java parses a host in brackets as an IPv6 literal, and never looks it up as a name. */
-    private static @Nullable InetAddress ipv6(String host) {
-        try {
-            return InetAddress.getByName("[" + host + "]");
-        } catch (UnknownHostException e) {
-            return null;
-        }
-    }
-
     /** If the last label of a name is a number, the name would be read as an IPv4 address (RFC 3696, section 2). */
     private static @Nullable String ipv4OrName(String host) {
         String[] labels = host.split("\\.", -1);
@@ -98,11 +85,6 @@ final class Addresses {
     }
 
     private static boolean all(String[] labels, Pattern pattern) {
-        for (String label : labels) {
-            if (!pattern.matcher(label).matches()) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.stream(labels).allMatch(pattern.asMatchPredicate());
     }
 }

@@ -50,9 +50,9 @@ final class ConfigFile {
     private final ConfigErrors problems;
     private final Map<String, Integer> lines = new HashMap<>();
 
-    ConfigFile(Values values, ConfigErrors problems) {
+    ConfigFile(Values values) {
         this.values = values;
-        this.problems = problems;
+        this.problems = values.problems;
     }
 
     /**

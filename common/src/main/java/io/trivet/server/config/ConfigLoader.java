@@ -45,16 +45,15 @@ public final class ConfigLoader {
      * @throws ConfigException when the file cannot be read, or has an error
      */
     public static List<String> endpoints(Path file) throws ConfigException {
-        ConfigErrors problems = new ConfigErrors();
-        Values values = read(file, problems);
+        Values values = read(file);
         List<Address> addresses = Candidate.all(values).stream()
                 .map(Candidate::http)
                 .filter(Objects::nonNull)
                 .toList();
         if (addresses.isEmpty()) {
-            problems.add("members", 0, "has no http address of a member");
+            values.problems.add("members", 0, "has no http address of a member");
         }
-        problems.throwIfAny(file.toString());
+        values.problems.throwIfAny(file.toString());
         String scheme = values.require(Settings.HTTP_CERTIFICATE).equals(ValueType.NONE) ? "http://" : "https://";
         return addresses.stream().map(address -> scheme + address).toList();
     }
@@ -65,31 +64,30 @@ public final class ConfigLoader {
      * @throws ConfigException when the file cannot be read, or has an error
      */
     public static List<Member> members(Path file) throws ConfigException {
-        ConfigErrors problems = new ConfigErrors();
-        List<Candidate> members = Candidate.all(read(file, problems));
+        Values values = read(file);
+        List<Candidate> members = Candidate.all(values);
         if (members.stream()
                 .anyMatch(member -> member.id() == null || member.raft() == null || member.http() == null)) {
-            problems.add("members", 0, "lists a member without id, raft or http");
+            values.problems.add("members", 0, "lists a member without id, raft or http");
         }
-        problems.throwIfAny(file.toString());
+        values.problems.throwIfAny(file.toString());
         return members.stream().map(Candidate::checked).toList();
     }
 
-    private static Values read(Path file, ConfigErrors problems) {
-        Values values = new Values(problems);
-        new ConfigFile(values, problems).read(file);
+    private static Values read(Path file) {
+        Values values = new Values();
+        new ConfigFile(values).read(file);
         return values;
     }
 
     private static Values values(@Nullable Path file, List<String> overrides) throws ConfigException {
-        ConfigErrors problems = new ConfigErrors();
-        Values values = new Values(problems);
-        boolean known = file == null || new ConfigFile(values, problems).read(file);
-        new Overrides(values, problems).apply(overrides);
+        Values values = new Values();
+        boolean known = file == null || new ConfigFile(values).read(file);
+        Overrides.apply(overrides, values);
         if (known) {
-            new ConfigRules(values, problems).check();
+            new ConfigRules(values).check();
         }
-        problems.throwIfAny(file == null ? "command line" : file.toString());
+        values.problems.throwIfAny(file == null ? "command line" : file.toString());
         return values;
     }
 
@@ -97,10 +95,7 @@ public final class ConfigLoader {
         String nodeId = values.require(Settings.NODE_ID);
         List<Member> members =
                 Candidate.all(values).stream().map(Candidate::checked).toList();
-        Member self = members.stream()
-                .filter(member -> member.id().equals(nodeId))
-                .findFirst()
-                .orElseThrow();
+        Member self = NodeConfig.member(members, nodeId);
         return new NodeConfig(
                 nodeId,
                 values.require(Settings.DATA_DIR),
@@ -137,7 +132,7 @@ public final class ConfigLoader {
 
     private static Http http(Values values, Member self) {
         return new Http(
-                listen(values, Settings.HTTP_LISTEN, self.http()),
+                Objects.requireNonNullElse(values.given(Settings.HTTP_LISTEN), self.http()),
                 values.require(Settings.PROBE_LISTEN).orElse(null),
                 values.require(Settings.IO_THREADS),
                 values.require(Settings.WORKER_THREADS),
@@ -156,14 +151,9 @@ public final class ConfigLoader {
                         List.of()));
     }
 
-    private static Address listen(Values values, Setting<Address> setting, Address reachedAt) {
-        Address listen = values.given(setting);
-        return listen == null ? reachedAt : listen;
-    }
-
     private static Raft raft(Values values, Member self) {
         return new Raft(
-                listen(values, Settings.RAFT_LISTEN, self.raft()),
+                Objects.requireNonNullElse(values.given(Settings.RAFT_LISTEN), self.raft()),
                 values.require(Settings.ELECTION_TIMEOUT),
                 values.require(Settings.SNAPSHOT_INTERVAL),
                 values.require(Settings.SNAPSHOT_LOG_ENTRIES),

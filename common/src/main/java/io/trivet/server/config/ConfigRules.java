@@ -53,9 +53,9 @@ final class ConfigRules {
     private final ConfigErrors problems;
     private final List<Candidate> members;
 
-    ConfigRules(Values values, ConfigErrors problems) {
+    ConfigRules(Values values) {
         this.values = values;
-        this.problems = problems;
+        this.problems = values.problems;
         this.members = Candidate.all(values);
     }
 
@@ -68,18 +68,18 @@ final class ConfigRules {
         checkMemory();
         checkAudit();
         checkClientCertificates();
-        checkTls(List.of(HTTP_CERTIFICATE, HTTP_KEY), CLIENT_CA, HTTP_TLS_OPTIONAL);
-        checkTls(List.of(RAFT_CERTIFICATE, RAFT_KEY, RAFT_CA), RAFT_ALLOWED_NAMES, RAFT_TLS_OPTIONAL);
+        checkNeeded(List.of(HTTP_CERTIFICATE, HTTP_KEY), CLIENT_CA, HTTP_TLS_OPTIONAL);
+        checkNeeded(List.of(RAFT_CERTIFICATE, RAFT_KEY, RAFT_CA), RAFT_ALLOWED_NAMES, RAFT_TLS_OPTIONAL);
     }
 
-    /** An operator who sets one of these wants TLS, which needs the first ones. */
-    private void checkTls(List<Setting<?>> required, Setting<?>... others) {
+    /** An operator who sets one of these wants a feature, such as TLS, which needs the first ones. */
+    private void checkNeeded(List<Setting<?>> required, Setting<?>... others) {
         List<Setting<?>> used = Stream.concat(required.stream(), Stream.of(others))
-                .filter(this::isChanged)
+                .filter(values::isChanged)
                 .toList();
         if (!used.isEmpty()) {
             required.stream()
-                    .filter(setting -> values.get(setting) != null && !isChanged(setting))
+                    .filter(setting -> values.get(setting) != null && !values.isChanged(setting))
                     .findFirst()
                     .ifPresent(missing -> values.contradiction("needs " + missing.path() + " too", used.get(0)));
         }
@@ -206,10 +206,7 @@ final class ConfigRules {
         if (file == null || data == null) {
             return;
         } else if (file.equals(ValueType.NONE)) {
-            Stream.of(AUDIT_REQUIRED, AUDIT_READS, AUDIT_MAX_SIZE, AUDIT_MAX_FILES)
-                    .filter(this::isChanged)
-                    .findFirst()
-                    .ifPresent(setting -> values.contradiction("needs " + AUDIT_FILE.path() + " too", setting));
+            checkNeeded(List.of(AUDIT_FILE), AUDIT_REQUIRED, AUDIT_READS, AUDIT_MAX_SIZE, AUDIT_MAX_FILES);
         } else if (normal(file).startsWith(normal(data))) {
             values.contradiction(
                     "must not be in " + DATA_DIR.path() + ", which a restore moves aside or empties, but is " + file,
@@ -219,7 +216,7 @@ final class ConfigRules {
 
     private void checkClientCertificates() {
         Path authority = values.get(CLIENT_CA);
-        if (isChanged(CLIENT_CERTIFICATES) && authority != null && authority.equals(ValueType.NONE)) {
+        if (values.isChanged(CLIENT_CERTIFICATES) && authority != null && authority.equals(ValueType.NONE)) {
             values.contradiction(
                     "needs " + CLIENT_CA.path() + " too, which checks the certificates", CLIENT_CERTIFICATES);
         }
@@ -227,11 +224,6 @@ final class ConfigRules {
 
     private static Path normal(Path path) {
         return path.toAbsolutePath().normalize();
-    }
-
-    private boolean isChanged(Setting<?> setting) {
-        Object value = values.get(setting);
-        return value != null && !value.equals(setting.type().parse(setting.defaultValue()));
     }
 
     private String shown(Setting<?> setting) {

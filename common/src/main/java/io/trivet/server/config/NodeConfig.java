@@ -51,21 +51,16 @@ public record NodeConfig(
 
     /** This node's entry in the members. */
     public Member self() {
-        Member self = member(nodeId);
-        if (self == null) {
-            throw new IllegalStateException(nodeId + " is not among the members");
-        }
-        return self;
+        return member(members, nodeId);
     }
 
-    /** The member with that id, null when there is none. */
-    public @Nullable Member member(String id) {
+    static Member member(List<Member> members, String id) {
         for (Member member : members) {
             if (member.id().equals(id)) {
                 return member;
             }
         }
-        return null;
+        throw new IllegalStateException(id + " is not among the members");
     }
 
     /** A voter of the cluster, and where the others and the clients reach it. */
@@ -95,7 +90,7 @@ public record NodeConfig(
          * Whether it stands for all addresses of the machine: a node can listen on it, but no client can connect to it.
          */
         public boolean isWildcard() {
-            return Addresses.isWildcard(host);
+            return host.equals("0.0.0.0") || host.equals("::");
         }
 
         /** The text that {@link #parse} reads. */

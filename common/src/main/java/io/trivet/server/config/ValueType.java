@@ -193,7 +193,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     }
 
     public static ValueType<Integer> integer(int min, int max) {
-        return narrow(count(min, max));
+        return count(min, max).map(Math::toIntExact);
     }
 
     public static ValueType<Long> count(long min, long max) {
@@ -231,11 +231,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
 
     /** A {@link #size} that fits an array. */
     static ValueType<Integer> smallSize(String min, String max) {
-        return narrow(size(min, max));
-    }
-
-    private static ValueType<Integer> narrow(ValueType<Long> type) {
-        return type.map(Math::toIntExact);
+        return size(min, max).map(Math::toIntExact);
     }
 
     private <R> ValueType<R> map(Function<T, R> mapping) {

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * ones have their default.
  */
 final class Values {
-    private final ConfigErrors problems;
+    /** What is wrong with these values, and with the file and the overrides that they come from. */
+    final ConfigErrors problems = new ConfigErrors();
+
     private final Map<String, Given> given = new LinkedHashMap<>();
     private @Nullable List<Integer> memberLines;
 
@@ -25,17 +27,12 @@ final class Values {
      */
     private record Given(@Nullable String text, String label, int line) {}
 
-    Values(ConfigErrors problems) {
-        this.problems = problems;
-    }
-
     /** Sets the text of a setting; a later one replaces it. */
     void set(Setting<?> setting, String text, String label, int line) {
-        if (setting.type().parse(text) == null) {
-            given.put(setting.path(), new Given(null, label, line));
+        boolean isAllowed = setting.type().parse(text) != null;
+        given.put(setting.path(), new Given(isAllowed ? text : null, label, line));
+        if (!isAllowed) {
             problems.add(label, line, setting.type().refusal(text));
-        } else {
-            given.put(setting.path(), new Given(text, label, line));
         }
     }
 
@@ -67,11 +64,13 @@ final class Values {
 
     /** The value, or the default if there is none; only when nothing is wrong. */
     <T> T require(Setting<T> setting) {
-        T value = get(setting);
-        if (value == null) {
-            throw new IllegalStateException(setting.path() + " was refused");
-        }
-        return value;
+        return Objects.requireNonNull(get(setting), setting.path());
+    }
+
+    /** Whether it has another value than its default; false when the value was refused. */
+    boolean isChanged(Setting<?> setting) {
+        Object value = get(setting);
+        return value != null && !value.equals(setting.type().parse(setting.defaultValue()));
     }
 
     /** The text of {@link #get}. */
@@ -84,8 +83,8 @@ final class Values {
     Map<Setting<?>, String> changes() {
         Map<Setting<?>, String> changes = new LinkedHashMap<>();
         for (Setting<?> setting : Settings.all()) {
-            String text = isSet(setting) ? text(setting) : null;
-            if (text != null && !Objects.equals(get(setting), setting.type().parse(setting.defaultValue()))) {
+            String text = text(setting);
+            if (text != null && isChanged(setting)) {
                 changes.put(setting, setting.type().shown(text));
             }
         }

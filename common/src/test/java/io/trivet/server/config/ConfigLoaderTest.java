@@ -1,7 +1,6 @@
 package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +31,6 @@ class ConfigLoaderTest {
         assertEquals(List.of(member("node1", 9080, 8080)), config.members());
         assertEquals(config.members().get(0), config.self());
         assertEquals(local(8080), config.http().listen());
-        assertNull(config.member("node2"));
     }
 
     @Test
