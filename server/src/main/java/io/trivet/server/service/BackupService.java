@@ -9,13 +9,16 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
+import io.trivet.statemachine.checkpoint.RecordsByRevision;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.Migration;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +26,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +50,7 @@ public final class BackupService implements AutoCloseable {
     private final ReplicatedLog log;
     private final Store store;
     private final Path folder;
+    private final Path checkpoint;
     private final String version;
     private final KnownDigests digests;
     private final Consumer<DamagedException> damaged;
@@ -76,6 +82,7 @@ public final class BackupService implements AutoCloseable {
         this.log = log;
         this.store = store;
         this.folder = folder;
+        this.checkpoint = folder.resolve("checkpoint");
         this.version = version;
         this.metrics = new BackupMetrics(metrics);
         this.thread = scheduler.pool("trivet-backup", 1);
@@ -125,7 +132,6 @@ public final class BackupService implements AutoCloseable {
     private Backup checkpoint(long begun, boolean isStale) {
         try {
             makeFolder();
-            Path checkpoint = folder.resolve("checkpoint");
             Duration staleness = log.staleness();
             long applied = store.appliedIndex();
             requireWhole();
@@ -133,18 +139,7 @@ public final class BackupService implements AutoCloseable {
             requireWhole();
             CheckpointManifest manifest = CheckpointManifest.write(checkpoint, version, Instant.now(), digests);
             manifest.requireIndex(applied);
-            return new Backup(
-                    manifest,
-                    checkpoint,
-                    thread,
-                    staleness,
-                    () -> {
-                        if (!isStale) {
-                            metrics.taken(manifest.created(), Duration.ofNanos(scheduler.nanoTime() - begun));
-                        }
-                    },
-                    damaged,
-                    this::ended);
+            return new Backup(manifest, staleness, begun, isStale);
         } catch (StoreException e) {
             empty();
             LOG.error("a backup could not be made: {}", e.getMessage());
@@ -161,14 +156,6 @@ public final class BackupService implements AutoCloseable {
             Files.createDirectories(folder);
         } catch (IOException e) {
             throw new StoreException("cannot make the folder " + folder + ": " + Disk.reason(e), e);
-        }
-    }
-
-    private void ended() {
-        try {
-            empty();
-        } finally {
-            inProgress.set(false);
         }
     }
 
@@ -192,5 +179,85 @@ public final class BackupService implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         empty();
+    }
+
+    /** Writes a backup in another format. */
+    public interface Conversion {
+        void write(RecordsByRevision records) throws IOException;
+    }
+
+    /** A backup that is ready to be written, once. No other can be made until it is closed. */
+    public final class Backup implements AutoCloseable {
+        private final CheckpointManifest manifest;
+        private final @Nullable Duration staleness;
+        private final long begun;
+        private final boolean isStale;
+
+        /** @param begun when the client asked for it, by {@link Scheduler#nanoTime} */
+        private Backup(CheckpointManifest manifest, @Nullable Duration staleness, long begun, boolean isStale) {
+            this.manifest = manifest;
+            this.staleness = staleness;
+            this.begun = begun;
+            this.isStale = isStale;
+        }
+
+        /** The description of its content. */
+        public CheckpointManifest manifest() {
+            return manifest;
+        }
+
+        /** How much older than the checkpoint its data is at most; null when that is not known. */
+        public @Nullable Duration staleness() {
+            return staleness;
+        }
+
+        /** The size in bytes of the backup file. */
+        public long length() {
+            return BackupFile.length(manifest);
+        }
+
+        /** The thread on which to call {@link #writeTo}; rejects tasks once the node stops. */
+        public Executor thread() {
+            return thread;
+        }
+
+        /**
+         * Writes the backup file. Blocks; ends early when the node stops.
+         *
+         * @throws IOException when the stream fails
+         * @throws StoreException when the checkpoint cannot be read
+         */
+        public void writeTo(OutputStream out) throws IOException {
+            try {
+                BackupFile.write(checkpoint, out);
+            } catch (DamagedException e) {
+                damaged.accept(e);
+                throw e;
+            }
+            taken();
+        }
+
+        /** As {@link #writeTo}, for another format. */
+        public void convert(Conversion conversion) throws IOException {
+            try (RecordsByRevision records = RecordsByRevision.open(checkpoint, checkpoint.resolveSibling("sorted"))) {
+                conversion.write(records);
+            }
+            taken();
+        }
+
+        private void taken() {
+            if (!isStale) {
+                metrics.taken(manifest.created(), Duration.ofNanos(scheduler.nanoTime() - begun));
+            }
+        }
+
+        @Override
+        public void close() {
+            try {
+                empty();
+            } finally {
+                inProgress.set(false);
+            }
+        }
     }
 }

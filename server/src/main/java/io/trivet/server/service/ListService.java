@@ -103,10 +103,8 @@ public final class ListService implements AutoCloseable {
      * Records that were selected, all as of one revision.
      *
      * @param newest the store's revision when they were read
-     * @param count how many records the range has, selected or not
-     * @param more whether the limit has left out some
      */
-    public record Selected(long newest, List<ListResult.Found> items, long count, boolean more) {}
+    public record Selected(long newest, List<ListResult.Found> items) {}
 
     /** Reads what a filter wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
     public CompletableFuture<Selected> select(
@@ -117,7 +115,7 @@ public final class ListService implements AutoCloseable {
                 if (!all.isLast()) {
                     throw RangeReader.tooLarge(RangeReader.MAX_SORTED_BYTES);
                 }
-                return new Selected(reader.newest(), all.records(), reader.count(), reader.hasMore());
+                return new Selected(reader.newest(), all.records());
             }
         });
     }

@@ -21,7 +21,7 @@ public final class WaitService implements AutoCloseable {
     private final KeyValueService keys;
     private final KeyWaiters changes;
     private final TimerThread timer;
-    private final WaitingRequests<KvRead, WaitingRead> waiting;
+    private final WaitingRequests<KvRead, WaitingRequest<KvRead>> waiting;
 
     /**
      * @param executor wakes those whose key has changed
@@ -51,39 +51,19 @@ public final class WaitService implements AutoCloseable {
             Duration patience,
             WaitingClient client,
             Executor thread) {
-        Deadline end = Deadline.after(patience, scheduler);
-        return waiting.begin(new WaitingRead(key, options, unwanted, end, client, thread));
-    }
-
-    /** One read that is held back. */
-    private final class WaitingRead extends WaitingRequest<KvRead> {
-        private final byte[] key;
-        private final ReadOptions options;
-        private final Predicate<KvRead> unwanted;
-
-        WaitingRead(
-                byte[] key,
-                ReadOptions options,
-                Predicate<KvRead> unwanted,
-                Deadline end,
-                WaitingClient client,
-                Executor thread) {
-            super(changes, ByteBuffer.wrap(key), end, client, thread);
-            this.key = key;
-            this.options = options;
-            this.unwanted = unwanted;
-        }
-
-        @Override
-        void attempt() {
-            keys.read(key, options, thread).whenComplete((read, failure) -> {
-                if (read != null && !end.hasPassed() && !client.hasLeft() && unwanted.test(read)) {
-                    awaitChange(end);
-                } else {
-                    end(read, failure);
-                }
-            });
-        }
+        Deadline deadline = Deadline.after(patience, scheduler);
+        return waiting.begin(new WaitingRequest<KvRead>(changes, ByteBuffer.wrap(key), deadline, client, thread) {
+            @Override
+            void attempt() {
+                keys.read(key, options, thread).whenComplete((read, failure) -> {
+                    if (read != null && !end.hasPassed() && !client.hasLeft() && unwanted.test(read)) {
+                        awaitChange(end);
+                    } else {
+                        end(read, failure);
+                    }
+                });
+            }
+        });
     }
 
     /** Ends every wait, so that its client asks another node, and refuses further ones. */

@@ -3,7 +3,7 @@ package io.trivet.server.http.answer;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.service.Backup;
+import io.trivet.server.service.BackupService.Backup;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
