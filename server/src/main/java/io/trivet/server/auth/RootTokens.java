@@ -25,7 +25,6 @@ final class RootTokens implements AutoCloseable {
     private static final int SAFE_LENGTH = 20;
 
     private final byte @Nullable [] configured;
-    private final @Nullable Path file;
     private final @Nullable TimerThread timer;
     private volatile byte @Nullable [] read;
     private byte @Nullable [] lastSeen;
@@ -37,7 +36,7 @@ final class RootTokens implements AutoCloseable {
         if (!token.isEmpty()) {
             complainIfShort("auth.root_token", token);
         }
-        file = config.rootTokenFile();
+        Path file = config.rootTokenFile();
         timer = file == null ? null : scheduler.timer("trivet-root-token");
         if (file != null && timer != null) {
             refresh(file);
@@ -68,7 +67,7 @@ final class RootTokens implements AutoCloseable {
         try {
             String token = TokenFile.read(from);
             byte[] hash = Secrets.hash(token);
-            if (!isEqual(read, hash) && isEqual(lastSeen, hash)) {
+            if (!MessageDigest.isEqual(read, hash) && MessageDigest.isEqual(lastSeen, hash)) {
                 read = hash;
                 LOG.info("the root token in {} counts from now on", from);
                 complainIfShort(from.toString(), token);
@@ -90,13 +89,9 @@ final class RootTokens implements AutoCloseable {
 
     /** Whether this is the hash of one. Takes the same time whatever the answer is. */
     boolean contain(byte[] hash) {
-        boolean isConfigured = isEqual(configured, hash);
-        boolean isInFile = isEqual(read, hash);
+        boolean isConfigured = MessageDigest.isEqual(configured, hash);
+        boolean isInFile = MessageDigest.isEqual(read, hash);
         return isConfigured || isInFile;
-    }
-
-    private static boolean isEqual(byte @Nullable [] one, byte[] other) {
-        return one != null && MessageDigest.isEqual(one, other);
     }
 
     @Override

@@ -117,10 +117,8 @@ public final class EtcdSnapshot {
                             .build()
                             .toByteArray());
         });
-        if (revisionAndPlace[0]
-                < store.state()
-                        .revision()) { // etcd's tools take the last row's for that of the file; they write such a row
-            // too
+        // etcd's tools take the last row's revision for that of the file; they write such a row too.
+        if (revisionAndPlace[0] < store.state().revision()) {
             bucket.put(EtcdFile.revisionKey(store.state().revision(), 0), new byte[0]);
         }
     }
