@@ -202,17 +202,13 @@ class BackupCommandTest {
     @Tag("release:commands")
     void when_aNodeStartsWithoutItsDisk_then_theLastBackupOfItsDataStays() throws Exception {
         Path backups = folder.resolve("backups");
-        try (TestNode node = new TestNode(folder.resolve("mounted"))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder.resolve("mounted"))) {
             awaitMembersAreWritten(node);
             put(node, "k", "precious");
             assertEquals(0, save(node, backups, "--keep", "1").code);
         }
         Path good = backups.resolve(names(backups).findFirst().orElseThrow());
-        try (TestNode node = new TestNode(folder.resolve("unmounted"))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder.resolve("unmounted"))) {
             awaitMembersAreWritten(node);
             for (String reason : List.of("its revision 2 is higher", "another incarnation", "another incarnation")) {
                 Run saved = save(node, backups, "--keep", "1");

@@ -66,10 +66,8 @@ class OlderReleaseTest {
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
     void when_itsNodeIsUpgraded_then_itGoesOnWhereItWas(String how) throws Exception {
-        try (TestNode node = new TestNode(folder.resolve("config"), identity(how, "first-release"))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
-        }
+        TestNode.settled(folder.resolve("config"), identity(how, "first-release"))
+                .close();
         try (Store store = Store.open(folder.resolve(how).resolve("store"), "first-release", SMALL)) {
             assertEquals(REVISION, store.revision());
             assertEquals(Level.NEWEST, store.level());
@@ -110,9 +108,7 @@ class OlderReleaseTest {
     void when_anOrderIsRepeatedAfterTheUpgrade_then_itIsBookedOnce() throws Exception {
         TestNode.deleteTree(folder.resolve("stopped"));
         unpack("/level-4.zip");
-        try (TestNode node = new TestNode(folder.resolve("config"), identity("stopped", "second-release"))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("stopped", "second-release"))) {
             assertIsBookedOnce(node);
         }
     }
@@ -123,9 +119,7 @@ class OlderReleaseTest {
             throws Exception {
         TestNode.deleteTree(folder.resolve("killed"));
         unpack(archive);
-        try (TestNode node = new TestNode(folder.resolve("config"), identity("killed", clusterId))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("killed", clusterId))) {
             assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
             assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
             assertEquals(
@@ -144,9 +138,7 @@ class OlderReleaseTest {
     void when_aKilledNodeWithLongValuesAndALockIsUpgraded_then_nothingIsMissing() throws Exception {
         TestNode.deleteTree(folder.resolve("killed"));
         unpack("/level-8.zip");
-        try (TestNode node = new TestNode(folder.resolve("config"), identity("killed", "sixth-release"))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("killed", "sixth-release"))) {
             assertEquals(
                     "new".repeat(2_000), node.send("GET", "/v1/kv/long", null).body());
             assertEquals(
@@ -194,9 +186,7 @@ class OlderReleaseTest {
         TestNode.deleteTree(folder.resolve("stopped"));
         unpack("/level-6.zip");
         List<String> lines = Files.readAllLines(Path.of("src/test/resources/repeated-requests.txt"));
-        try (TestNode node = new TestNode(folder.resolve("config"), identity("stopped", "fourth-release"))) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("stopped", "fourth-release"))) {
             for (int i = 1; i < lines.size(); i++) {
                 String[] request = lines.get(i).split(" ?\\| ?", -1);
                 List<String> headers = new ArrayList<>(List.of("Idempotency-Key", "request-" + i));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
-import io.trivet.statemachine.command.Level;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -44,9 +43,7 @@ class RecordCommandTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder.resolve("node"));
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder.resolve("node"));
     }
 
     @AfterAll

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.JavaProcess;
 import io.trivet.testing.Poll;
 import java.io.ByteArrayInputStream;
@@ -49,9 +48,7 @@ class SessionCommandTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(shared.resolve("node"));
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(shared.resolve("node"));
     }
 
     @AfterAll

@@ -11,7 +11,6 @@ import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.Main;
 import io.trivet.server.cli.records.Terminal;
-import io.trivet.statemachine.command.Level;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -74,9 +73,7 @@ class TransferCommandTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder.resolve("node"));
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder.resolve("node"));
         client = TrivetClient.builder(node.uri("").toString()).build();
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.http.ServedCalls;
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -53,12 +52,11 @@ class AuditTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder.resolve("node"), "audit.file=" + folder.resolve("audit.log"), "audit.required=true");
+        node = TestNode.settled(
+                folder.resolve("node"), "audit.file=" + folder.resolve("audit.log"), "audit.required=true");
         curious = new TestNode(
                 folder.resolve("curious"), "audit.file=" + folder.resolve("reads.log"), "audit.reads=true");
-        node.awaitReady();
         curious.awaitReady();
-        node.awaitLevel(Level.NEWEST);
     }
 
     @AfterAll

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -41,8 +40,7 @@ class EtcdGatewayTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "limits.default_timeout=60s"); // clients of the gateway cannot ask for more
-        node.awaitReady();
+        node = TestNode.settled(folder, "limits.default_timeout=60s"); // clients of the gateway cannot ask for more
     }
 
     @AfterAll
@@ -200,7 +198,6 @@ class EtcdGatewayTest {
     /** The same bytes are six times as long in our own JSON, whose limit is 8 MiB. */
     @Test
     void when_aTransactionReturnsRecords_then_theirBytesCount() throws Exception {
-        node.awaitLevel(Level.NEWEST);
         String value = "\0".repeat(1_500_000);
         node.send("PUT", "/v1/kv/" + prefix + "a", value);
         String read = "{'success':[{'request_range':{'key':'<a>'}}]}";

@@ -17,7 +17,6 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.RangeStreamResponse;
 import io.trivet.server.RawGrpc.Received;
-import io.trivet.statemachine.command.Level;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -49,9 +48,7 @@ class EtcdLongRangeTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "limits.max_inflight_bytes=16MiB");
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder, "limits.max_inflight_bytes=16MiB");
         write('a');
     }
 

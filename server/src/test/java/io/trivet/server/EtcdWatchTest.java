@@ -18,7 +18,6 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchProgressRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
@@ -57,9 +56,7 @@ class EtcdWatchTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder);
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder);
     }
 
     @AfterAll

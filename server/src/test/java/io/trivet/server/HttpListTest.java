@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.statemachine.command.Level;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,9 +36,7 @@ class HttpListTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "retention.interval=100ms", "retention.min_age=0ms", "retention.revisions=200");
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder, "retention.interval=100ms", "retention.min_age=0ms", "retention.revisions=200");
     }
 
     @AfterAll

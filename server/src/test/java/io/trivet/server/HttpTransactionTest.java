@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.statemachine.command.Level;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,9 +33,7 @@ class HttpTransactionTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "limits.max_value=64KiB");
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder, "limits.max_value=64KiB");
         // Records have their time from the first transaction on, which raises the cluster's level.
         String first = "{\"then\":[{\"op\":\"put\",\"key\":\"first\",\"value\":\"\"}]}";
         assertEquals(200, node.send("POST", "/v1/txn", first).statusCode());

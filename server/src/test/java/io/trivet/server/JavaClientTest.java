@@ -63,9 +63,7 @@ class JavaClientTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder.resolve("node"));
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST);
+        node = TestNode.settled(folder.resolve("node"));
         client = TrivetClient.builder("http://127.0.0.1:" + node.port() + "/").build();
     }
 

@@ -2,7 +2,6 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import java.net.InetAddress;
@@ -60,8 +59,7 @@ class ProbesTest {
 
     @Test
     void when_thereIsNoSpace_then_healthFailsUnlessThatIsExcluded() throws Exception {
-        try (TestNode node = new TestNode(folder, "limits.max_store=8MiB", "storage.write_buffer=1MiB")) {
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder, "limits.max_store=8MiB", "storage.write_buffer=1MiB")) {
             assertEquals(
                     "200 [+]serializable_read ok\n[+]linearizable_read ok\n[+]data_corruption ok\nok",
                     get(node, "/readyz?verbose"));

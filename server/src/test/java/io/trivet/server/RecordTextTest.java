@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.statemachine.command.Level;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,9 +55,7 @@ class RecordTextTest {
     @Test
     @Tag("gate")
     void when_recordsAreHardToWrite_then_answersStayAsTheyAre(@TempDir Path folder) throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder)) {
             ask(node, "POST", "/v1/txn", puts(lease(node)));
             ask(node, "POST", "/v1/txn", """
                     {"then":[{"op":"put","key":"text/quotes","value":"anew","previous":true},

@@ -3,7 +3,6 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
 import java.net.http.HttpResponse;
@@ -27,8 +26,7 @@ class SpaceTest {
     @Test
     @Tag("gate")
     void when_theStoreIsFull_then_writesAreRefusedUntilSomethingIsDeleted() throws Exception {
-        try (TestNode node = new TestNode(folder, "limits.max_store=8MiB", "storage.write_buffer=1MiB")) {
-            node.awaitLevel(Level.NEWEST);
+        try (TestNode node = TestNode.settled(folder, "limits.max_store=8MiB", "storage.write_buffer=1MiB")) {
             for (int round = 0; round < Rounds.count(1); round++) {
                 int keys = 0;
                 HttpResponse<String> refusal = put(node, keys);

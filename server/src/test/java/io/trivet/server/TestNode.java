@@ -4,7 +4,9 @@ import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.ApiDescription;
+import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -57,6 +59,22 @@ final class TestNode implements AutoCloseable {
                 """.formatted(folder.resolve("data"), raft, http));
         nodeConfig = load(overrides);
         start();
+    }
+
+    /**
+     * A node that is ready and has the newest level. Raising the level takes a revision, so from here on only the tests' writes do. This
+     * may take half a second longer than {@link #awaitReady}.
+     */
+    static TestNode settled(Path folder, String... overrides) throws Exception {
+        TestNode node = new TestNode(folder, overrides);
+        try {
+            node.awaitReady();
+            node.awaitLevel(Level.NEWEST);
+            return node;
+        } catch (Exception | AssertionError e) {
+            node.abandon();
+            throw e;
+        }
     }
 
     private NodeConfig load(String... overrides) throws Exception {
@@ -217,14 +235,14 @@ final class TestNode implements AutoCloseable {
     }
 
     private void await(String path, Predicate<Answer> expected) throws Exception {
-        long end = System.nanoTime() + 30_000_000_000L;
-        Answer answer = get(path);
-        while (!expected.test(answer)) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError(path + " still answers after 30 s: " + answer.text());
-            }
-            Thread.sleep(10);
-            answer = get(path);
+        AtomicReference<Answer> last = new AtomicReference<>();
+        try {
+            Poll.until(() -> {
+                last.set(get(path));
+                return expected.test(last.get());
+            });
+        } catch (IllegalStateException late) {
+            throw new AssertionError(path + " still answers: " + last.get().text(), late);
         }
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.RawHttp2;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,9 +34,7 @@ class WaitTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "limits.max_waits=" + MAX_WAITS, "http.idle_timeout=10m");
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST); // raising it takes a revision
+        node = TestNode.settled(folder, "limits.max_waits=" + MAX_WAITS, "http.idle_timeout=10m");
     }
 
     @AfterAll

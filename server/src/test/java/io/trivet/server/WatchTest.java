@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.WatchClient.Event;
-import io.trivet.statemachine.command.Level;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,9 +39,7 @@ class WatchTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder, "limits.max_watches=" + MAX_WATCHES);
-        node.awaitReady();
-        node.awaitLevel(Level.NEWEST);
+        node = TestNode.settled(folder, "limits.max_watches=" + MAX_WATCHES);
     }
 
     @AfterAll
