@@ -14,6 +14,8 @@ import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.server.http.connection.Http2Upgrade;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.TransferMemory;
+import io.trivet.server.http.etcd.EtcdApi;
+import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
@@ -211,7 +213,9 @@ public final class HttpServer {
         authenticator.use(services.tokens());
         List<Route> routes =
                 new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, answers, config));
-        routes.addAll(Routes.ofEtcd(services, authenticator, dispatcher.etcdCalls(), bodies, answers, config));
+        EtcdMethods etcd = new EtcdMethods(answers, bodies, dispatcher.etcdCalls());
+        EtcdApi.addTo(etcd, services, authenticator, config);
+        routes.addAll(Routes.ofEtcd(services, etcd));
         serve(routes);
         probes.use(Probes.of(services.cluster()));
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.http;
 
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Request;

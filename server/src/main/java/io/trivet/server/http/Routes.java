@@ -16,11 +16,10 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.TokenHandler;
 import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.VersionCalls;
-import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
+import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Parameters;
@@ -206,25 +205,17 @@ final class Routes {
     }
 
     /** etcd's API, which has a description of its own. */
-    static List<Route> ofEtcd(
-            Services services,
-            Authenticator authenticator,
-            CallMetrics metrics,
-            BodyLimits bodies,
-            AnswerLimits answers,
-            NodeConfig config) {
+    static List<Route> ofEtcd(Services services, EtcdMethods methods) {
         List<Route> routes = new ArrayList<>(Probes.of(services.cluster()).routesOfEtcd());
         routes.add(read("/version", Rule.OPEN, VersionCalls::version));
-        EtcdApi.methods(services, authenticator, metrics, bodies, answers, config)
-                .forEach(method -> routes.add(route(method)));
+        methods.all().forEach(method -> routes.add(route(method)));
         return routes;
     }
 
     private static Route route(EtcdMethod method) {
-        Endpoint endpoint = method.endpoint()::handle;
         Route call = method.isWrite()
-                ? write("POST", method.path(), method.rule(), endpoint)
-                : action("POST", method.path(), method.rule(), endpoint);
+                ? write("POST", method.path(), method.rule(), method.endpoint())
+                : action("POST", method.path(), method.rule(), method.endpoint());
         return (method.isWebSocket() ? call.overWebSocket() : call)
                 .query()
                 .ignoringHeaders() // as etcd does

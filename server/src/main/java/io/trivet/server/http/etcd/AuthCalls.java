@@ -14,7 +14,7 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.message.Request;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * rest. A user is a token whose secret follows from a password; the name and the secret of any other token do as well.
  */
 final class AuthCalls {
-    static final String SERVICE = "etcdserverpb.Auth/";
+    static final EtcdService AUTH = new EtcdService("etcdserverpb.Auth", "/v3/auth/", Rule.ADMIN, EtcdApi.REST);
 
     private final Authenticator authenticator;
     private final TokenService tokens;
@@ -49,23 +49,21 @@ final class AuthCalls {
     }
 
     void addTo(EtcdMethods methods) {
+        EtcdService open = AUTH.with(Rule.OPEN);
         methods.add(
-                signature("Authenticate", "authenticate", Rule.OPEN, false),
+                open.read("Authenticate", "authenticate"),
                 AuthenticateRequest.getDefaultInstance(),
                 this::authenticate);
+        methods.add(open.read("AuthStatus", "status"), AuthStatusRequest.getDefaultInstance(), this::status);
         methods.add(
-                signature("AuthStatus", "status", Rule.OPEN, false),
-                AuthStatusRequest.getDefaultInstance(),
-                this::status);
-        methods.add(
-                signature("AuthEnable", "enable", Rule.ADMIN, true),
+                AUTH.write("AuthEnable", "enable"),
                 AuthEnableRequest.getDefaultInstance(),
                 (request, asked) -> accounts.change(request, AuthCalls::enable)
                         .thenApply(done -> AuthEnableResponse.newBuilder()
                                 .setHeader(headers.now())
                                 .build()));
         methods.add(
-                signature("AuthDisable", "disable", Rule.ADMIN, true),
+                AUTH.write("AuthDisable", "disable"),
                 AuthDisableRequest.getDefaultInstance(),
                 (request, asked) -> accounts.change(request, this::disable)
                         .thenApply(done -> AuthDisableResponse.newBuilder()
@@ -73,10 +71,6 @@ final class AuthCalls {
                                 .build()));
         new UserCalls(authenticator.passwords(), tokens, accounts, headers).addTo(methods);
         new RoleCalls(tokens, accounts, headers).addTo(methods);
-    }
-
-    private static Signature signature(String name, String path, Rule rule, boolean isWrite) {
-        return new Signature(SERVICE + name, List.of("/v3/auth/" + path), rule, isWrite, EtcdApi.REST);
     }
 
     private static @Nullable AccountChange enable(Accounts all) {

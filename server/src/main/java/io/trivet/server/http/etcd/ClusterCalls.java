@@ -20,19 +20,18 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.service.ClusterService;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** {@code etcdserverpb.Cluster} and {@code etcdserverpb.Maintenance}, as far as clients have use for them, and gRPC's question whether a node serves. */
 final class ClusterCalls {
-    private static final String CLUSTER = "etcdserverpb.Cluster/";
-    private static final String MAINTENANCE = "etcdserverpb.Maintenance/";
+    static final EtcdService MAINTENANCE =
+            new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.OPERATE, EtcdApi.REST);
 
     private final ClusterService cluster;
     private final AnswerHeaders headers;
@@ -44,34 +43,21 @@ final class ClusterCalls {
 
     void addTo(EtcdMethods methods) {
         // Some clients ask who the members are before they log in.
+        EtcdService members = new EtcdService("etcdserverpb.Cluster", "/v3/cluster/", Rule.OPEN, EtcdApi.REST);
+        methods.add(members.read("MemberList", "member/list"), MemberListRequest.getDefaultInstance(), this::members);
+        EtcdService state = MAINTENANCE.with(Rule.ANY_TOKEN);
+        methods.add(state.read("Status", "status"), StatusRequest.getDefaultInstance(), this::status);
+        methods.add(state.read("Alarm", "alarm"), AlarmRequest.getDefaultInstance(), this::alarms);
         methods.add(
-                signature(CLUSTER + "MemberList", "/v3/cluster/member/list", Rule.OPEN, false),
-                MemberListRequest.getDefaultInstance(),
-                this::members);
-        methods.add(
-                signature(MAINTENANCE + "Status", "/v3/maintenance/status", Rule.ANY_TOKEN, false),
-                StatusRequest.getDefaultInstance(),
-                this::status);
-        methods.add(
-                signature(MAINTENANCE + "Alarm", "/v3/maintenance/alarm", Rule.ANY_TOKEN, false),
-                AlarmRequest.getDefaultInstance(),
-                this::alarms);
-        methods.add(
-                signature(MAINTENANCE + "Defragment", "/v3/maintenance/defragment", Rule.OPERATE, false),
+                MAINTENANCE.read("Defragment", "defragment"),
                 DefragmentRequest.getDefaultInstance(),
                 (request, asked) -> CompletableFuture.completedFuture(DefragmentResponse.getDefaultInstance()));
         methods.add(
-                signature(MAINTENANCE + "MoveLeader", "/v3/maintenance/transfer-leadership", Rule.OPERATE, true),
+                MAINTENANCE.write("MoveLeader", "transfer-leadership"),
                 MoveLeaderRequest.getDefaultInstance(),
                 this::moveLeader);
-        methods.add(
-                new Signature("grpc.health.v1.Health/Check", List.of(), Rule.OPEN, false, EtcdApi.REST),
-                HealthCheckRequest.getDefaultInstance(),
-                this::health);
-    }
-
-    private static Signature signature(String name, String gateway, Rule rule, boolean isWrite) {
-        return new Signature(name, List.of(gateway), rule, isWrite, EtcdApi.REST);
+        EtcdService health = new EtcdService("grpc.health.v1.Health", "", Rule.OPEN, EtcdApi.REST);
+        methods.add(health.read("Check"), HealthCheckRequest.getDefaultInstance(), this::health);
     }
 
     private CompletableFuture<MemberListResponse> members(Request request, MemberListRequest asked) {

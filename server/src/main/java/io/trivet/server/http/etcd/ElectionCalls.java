@@ -16,12 +16,11 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.KeyQueue.QueueEntry;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ListService.Selected;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.statemachine.list.ListResult.Found;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -39,22 +38,16 @@ final class ElectionCalls {
 
     void addTo(EtcdMethods methods, Limits limits) {
         int key = 2 * limits.maxKeyBytes() + EtcdApi.REST;
-        int record = key + limits.maxValueBytes();
-        methods.add(
-                signature("Campaign", "campaign", true, record), CampaignRequest.getDefaultInstance(), this::campaign);
-        methods.add(
-                signature("Proclaim", "proclaim", true, record), ProclaimRequest.getDefaultInstance(), this::proclaim);
-        methods.add(signature("Leader", "leader", false, key), LeaderRequest.getDefaultInstance(), this::leader);
+        EtcdService election = new EtcdService("v3electionpb.Election", "/v3/election/", Rule.IN_HANDLER, key);
+        EtcdService withValue = election.withMaxBytes(key + limits.maxValueBytes());
+        methods.add(withValue.write("Campaign", "campaign"), CampaignRequest.getDefaultInstance(), this::campaign);
+        methods.add(withValue.write("Proclaim", "proclaim"), ProclaimRequest.getDefaultInstance(), this::proclaim);
+        methods.add(election.read("Leader", "leader"), LeaderRequest.getDefaultInstance(), this::leader);
         methods.addStream(
-                signature("Observe", "observe", false, key),
+                election.read("Observe", "observe"),
                 LeaderRequest.getDefaultInstance(),
                 (request, stream) -> new ObserveCall(request, this, watches, stream));
-        methods.add(signature("Resign", "resign", true, key), ResignRequest.getDefaultInstance(), this::resign);
-    }
-
-    private static Signature signature(String name, String path, boolean isWrite, int maxBytes) {
-        return new Signature(
-                "v3electionpb.Election/" + name, List.of("/v3/election/" + path), Rule.IN_HANDLER, isWrite, maxBytes);
+        methods.add(election.write("Resign", "resign"), ResignRequest.getDefaultInstance(), this::resign);
     }
 
     private CompletableFuture<CampaignResponse> campaign(Request request, CampaignRequest asked) {

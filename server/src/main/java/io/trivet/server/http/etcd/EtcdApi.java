@@ -4,12 +4,9 @@ import io.trivet.server.auth.Authenticator;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
-import io.trivet.server.http.etcd.rpc.EtcdMethod;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.message.Body;
@@ -26,8 +23,6 @@ import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -47,19 +42,12 @@ public final class EtcdApi {
 
     private EtcdApi() {}
 
-    public static List<EtcdMethod> methods(
-            Services services,
-            Authenticator authenticator,
-            CallMetrics metrics,
-            BodyLimits bodies,
-            AnswerLimits answers,
-            NodeConfig config) {
+    public static void addTo(EtcdMethods methods, Services services, Authenticator authenticator, NodeConfig config) {
         ClusterService cluster = services.cluster();
         EtcdWrites writes = new EtcdWrites(new ClientWrites(services.keys(), services.leases()), cluster);
         AnswerHeaders headers = new AnswerHeaders(cluster);
-        EtcdMethods methods = new EtcdMethods(answers, bodies, metrics);
         new KvCalls(services, writes, headers, config).addTo(methods, config.limits());
-        new WatchCalls(services, headers, config.raft().maxStalenessForEtcdWatches()).addTo(methods, config.limits());
+        WatchCall.addTo(methods, services, headers, config);
         new LeaseCalls(services, writes, headers).addTo(methods);
         KeyQueue queue = new KeyQueue(services, writes);
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
@@ -69,9 +57,7 @@ public final class EtcdApi {
         new SnapshotCall(services, config.http().idleTimeout()).addTo(methods);
         new MigrationCalls(services, config).addTo(methods);
         new AuthCalls(services, authenticator, headers).addTo(methods);
-        List<EtcdMethod> all = new ArrayList<>(methods.all());
-        all.addAll(MissingCalls.all());
-        return all;
+        MissingCalls.addTo(methods);
     }
 
     /** Whether a path is one of etcd's API: those of gRPC begin with the name of a service, which has a dot. */

@@ -2,11 +2,9 @@ package io.trivet.server.http.etcd;
 
 import io.trivet.etcd.HashKVRequest;
 import io.trivet.etcd.HashKVResponse;
-import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.ListService;
@@ -20,7 +18,6 @@ import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.storage.RecordFields;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -39,15 +36,7 @@ final class HashCall {
     }
 
     void addTo(EtcdMethods methods) {
-        methods.add(
-                new Signature(
-                        "etcdserverpb.Maintenance/HashKV",
-                        List.of("/v3/maintenance/hashkv"),
-                        Rule.OPERATE,
-                        false,
-                        EtcdApi.REST),
-                HashKVRequest.getDefaultInstance(),
-                this::hash);
+        methods.add(ClusterCalls.MAINTENANCE.read("HashKV", "hashkv"), HashKVRequest.getDefaultInstance(), this::hash);
     }
 
     /** A node that can catches up first, so that all have the same revision when no client writes. */

@@ -18,7 +18,7 @@ import io.trivet.server.http.answer.PartMemory;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.KeyValueService;
@@ -69,32 +69,26 @@ final class KvCalls {
     void addTo(EtcdMethods methods, Limits limits) {
         int keys = 2 * limits.maxKeyBytes() + EtcdApi.REST;
         int record = limits.maxKeyBytes() + limits.maxValueBytes() + EtcdApi.REST;
+        EtcdService kv = new EtcdService("etcdserverpb.KV", "/v3/kv/", Rule.IN_HANDLER, keys);
         methods.add(
-                signature("Range", "range", false, keys),
+                kv.read("Range", "range"),
                 RangeRequest.getDefaultInstance(),
                 (request, asked) -> range(request, asked).thenCompose(RangeAnswer::overGrpc),
                 (request, asked) -> range(request, asked).thenApply(RangeAnswer::inJson));
         methods.addGrpc(
-                new Signature("etcdserverpb.KV/RangeStream", List.of(), Rule.IN_HANDLER, false, keys),
+                kv.read("RangeStream"),
                 RangeRequest.getDefaultInstance(),
                 (request, asked) -> range(request, asked).thenApply(RangeAnswer::inMessages));
-        methods.add(signature("Put", "put", true, record), PutRequest.getDefaultInstance(), this::put);
+        methods.add(kv.withMaxBytes(record).write("Put", "put"), PutRequest.getDefaultInstance(), this::put);
+        methods.add(kv.write("DeleteRange", "deleterange"), DeleteRangeRequest.getDefaultInstance(), this::delete);
         methods.add(
-                signature("DeleteRange", "deleterange", true, keys),
-                DeleteRangeRequest.getDefaultInstance(),
-                this::delete);
-        methods.add(
-                signature("Txn", "txn", true, limits.maxTransactionBytes()),
+                kv.withMaxBytes(limits.maxTransactionBytes()).write("Txn", "txn"),
                 TxnRequest.getDefaultInstance(),
                 this::transact);
         methods.add(
-                signature("Compact", "compaction", true, EtcdApi.REST),
+                kv.withMaxBytes(EtcdApi.REST).write("Compact", "compaction"),
                 CompactionRequest.getDefaultInstance(),
                 this::compact);
-    }
-
-    private static Signature signature(String name, String path, boolean isWrite, int maxBytes) {
-        return new Signature("etcdserverpb.KV/" + name, List.of("/v3/kv/" + path), Rule.IN_HANDLER, isWrite, maxBytes);
     }
 
     private CompletableFuture<RangeAnswer> range(Request request, RangeRequest asked) {
@@ -135,11 +129,7 @@ final class KvCalls {
                             .setHeader(headers.at(outcome.revision()))
                             .build());
         }
-        return transact(
-                request,
-                put,
-                (result, header) -> TransactionAnswer.put((OperationResult.Put) result, header)
-                        .build());
+        return transact(request, put, (result, header) -> TransactionAnswer.put((OperationResult.Put) result, header));
     }
 
     private CompletableFuture<DeleteRangeResponse> delete(Request request, DeleteRangeRequest asked) {
@@ -155,8 +145,7 @@ final class KvCalls {
         return transact(
                 request,
                 delete,
-                (result, header) -> TransactionAnswer.deleted((OperationResult.Deleted) result, header)
-                        .build());
+                (result, header) -> TransactionAnswer.deleted((OperationResult.Deleted) result, header));
     }
 
     private <A> CompletableFuture<A> transact(

@@ -18,7 +18,7 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.StreamAccess;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code etcdserverpb.Lease}. */
 final class LeaseCalls {
-    private static final String SERVICE = "etcdserverpb.Lease/";
 
     /** etcd gives no shorter ones, as they would not outlast an election. */
     private static final long MIN_SECONDS = 2;
@@ -56,14 +55,14 @@ final class LeaseCalls {
     }
 
     void addTo(EtcdMethods methods) {
+        EtcdService lease = new EtcdService("etcdserverpb.Lease", "/v3/", Rule.IN_HANDLER, EtcdApi.REST);
+        methods.add(lease.write("LeaseGrant", "lease/grant"), LeaseGrantRequest.getDefaultInstance(), this::grant);
         methods.add(
-                signature("LeaseGrant", true, "/v3/lease/grant"), LeaseGrantRequest.getDefaultInstance(), this::grant);
-        methods.add(
-                signature("LeaseRevoke", true, "/v3/lease/revoke", "/v3/kv/lease/revoke"),
+                lease.write("LeaseRevoke", "lease/revoke", "kv/lease/revoke"),
                 LeaseRevokeRequest.getDefaultInstance(),
                 this::revoke);
         methods.addStream(
-                signature("LeaseKeepAlive", true, "/v3/lease/keepalive"),
+                lease.write("LeaseKeepAlive", "lease/keepalive"),
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 (request, stream) -> {
                     Request lasting =
@@ -71,22 +70,13 @@ final class LeaseCalls {
                     return new KeepAliveCall(stream, message -> renew(lasting, message));
                 });
         methods.add(
-                signature("LeaseTimeToLive", false, "/v3/lease/timetolive", "/v3/kv/lease/timetolive"),
+                lease.read("LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive"),
                 LeaseTimeToLiveRequest.getDefaultInstance(),
                 this::timeToLive);
         methods.add(
-                new Signature(
-                        SERVICE + "LeaseLeases",
-                        List.of("/v3/lease/leases", "/v3/kv/lease/leases"),
-                        Rule.READ_ALL,
-                        false,
-                        EtcdApi.REST),
+                lease.with(Rule.READ_ALL).read("LeaseLeases", "lease/leases", "kv/lease/leases"),
                 LeaseLeasesRequest.getDefaultInstance(),
                 this::leases);
-    }
-
-    private static Signature signature(String name, boolean isWrite, String... gateway) {
-        return new Signature(SERVICE + name, List.of(gateway), Rule.IN_HANDLER, isWrite, EtcdApi.REST);
     }
 
     CompletableFuture<LeaseGrantResponse> grant(Request request, LeaseGrantRequest asked) {

@@ -8,11 +8,10 @@ import io.trivet.etcd.UnlockResponse;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.Request;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code v3lockpb.Lock}. */
@@ -31,14 +30,9 @@ final class LockCalls {
 
     void addTo(EtcdMethods methods, Limits limits) {
         int key = limits.maxKeyBytes() + EtcdApi.REST;
-        methods.add(
-                new Signature("v3lockpb.Lock/Lock", List.of("/v3/lock/lock"), Rule.IN_HANDLER, true, key),
-                LockRequest.getDefaultInstance(),
-                this::lock);
-        methods.add(
-                new Signature("v3lockpb.Lock/Unlock", List.of("/v3/lock/unlock"), Rule.IN_HANDLER, true, key),
-                UnlockRequest.getDefaultInstance(),
-                this::unlock);
+        EtcdService lock = new EtcdService("v3lockpb.Lock", "/v3/lock/", Rule.IN_HANDLER, key);
+        methods.add(lock.write("Lock", "lock"), LockRequest.getDefaultInstance(), this::lock);
+        methods.add(lock.write("Unlock", "unlock"), UnlockRequest.getDefaultInstance(), this::unlock);
     }
 
     private CompletableFuture<LockResponse> lock(Request request, LockRequest asked) {

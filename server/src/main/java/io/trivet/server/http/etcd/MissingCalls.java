@@ -2,9 +2,9 @@ package io.trivet.server.http.etcd;
 
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
+import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
-import java.util.List;
 import java.util.Map;
 
 /** The calls of etcd's API that Trivet has a command of its own for. They are refused with its name. */
@@ -21,13 +21,10 @@ final class MissingCalls {
 
     private MissingCalls() {}
 
-    static List<EtcdMethod> all() {
-        return COMMANDS.entrySet().stream()
-                .map(call ->
-                        new EtcdMethod("/etcdserverpb." + call.getKey(), Rule.OPEN, EtcdApi.REST, false, request -> {
-                            throw new GrpcStatus(Code.UNIMPLEMENTED, "Trivet has no such call: " + call.getValue())
-                                    .exception();
-                        }))
-                .toList();
+    static void addTo(EtcdMethods methods) {
+        COMMANDS.forEach((name, command) ->
+                methods.add(new EtcdMethod("/etcdserverpb." + name, Rule.OPEN, EtcdApi.REST, false, request -> {
+                    throw new GrpcStatus(Code.UNIMPLEMENTED, "Trivet has no such call: " + command).exception();
+                })));
     }
 }

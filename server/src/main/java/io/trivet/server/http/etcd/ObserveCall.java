@@ -56,7 +56,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         request.authorization().require(Access.READ, keys);
         WatchRequest changes =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), keys), Start.NOW, 0, false, Long.MAX_VALUE);
-        watches.openHere(changes, WatchCalls.watcher(request, keys, true), null, watches.here(request.executor()))
+        watches.openHere(changes, WatchCall.watcher(request, keys, true), null, watches.here(request.executor()))
                 .whenComplete((opened, failure) -> stream.execute(() -> begin(opened, failure)));
     }
 
@@ -92,11 +92,6 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
                     }
                     stream.wake();
                 }));
-    }
-
-    @Override
-    public void halfClosed() {
-        // it listens on
     }
 
     @Override

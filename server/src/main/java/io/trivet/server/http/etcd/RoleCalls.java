@@ -12,11 +12,12 @@ import io.trivet.etcd.AuthRoleListRequest;
 import io.trivet.etcd.AuthRoleListResponse;
 import io.trivet.etcd.AuthRoleRevokePermissionRequest;
 import io.trivet.etcd.AuthRoleRevokePermissionResponse;
+import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.http.access.AccountWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.migration.EtcdAccounts;
@@ -52,52 +53,47 @@ final class RoleCalls {
     }
 
     void addTo(EtcdMethods methods) {
+        // The ends of a range are two keys, which may be long.
+        EtcdService auth = AuthCalls.AUTH.withMaxBytes(4 * EtcdApi.REST);
         methods.add(
-                signature("RoleAdd", "add", Rule.ADMIN, true),
+                auth.write("RoleAdd", "role/add"),
                 AuthRoleAddRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), all -> added(all, asked.getName()))
-                        .thenApply(done -> AuthRoleAddResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthRoleAddResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
         methods.add(
-                signature("RoleGet", "get", Rule.IN_HANDLER, false),
+                auth.with(Rule.IN_HANDLER).read("RoleGet", "role/get"),
                 AuthRoleGetRequest.getDefaultInstance(),
                 this::get);
+        methods.add(auth.read("RoleList", "role/list"), AuthRoleListRequest.getDefaultInstance(), this::list);
         methods.add(
-                signature("RoleList", "list", Rule.ADMIN, false), AuthRoleListRequest.getDefaultInstance(), this::list);
-        methods.add(
-                signature("RoleDelete", "delete", Rule.ADMIN, true),
+                auth.write("RoleDelete", "role/delete"),
                 AuthRoleDeleteRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getRole(), all -> deletion(all, asked.getRole()))
-                        .thenApply(done -> AuthRoleDeleteResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthRoleDeleteResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
         methods.add(
-                signature("RoleGrantPermission", "grant", Rule.ADMIN, true),
+                auth.write("RoleGrantPermission", "role/grant"),
                 AuthRoleGrantPermissionRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), all -> granted(all, asked))
-                        .thenApply(done -> AuthRoleGrantPermissionResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthRoleGrantPermissionResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
         methods.add(
-                signature("RoleRevokePermission", "revoke", Rule.ADMIN, true),
+                auth.write("RoleRevokePermission", "role/revoke"),
                 AuthRoleRevokePermissionRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getRole(), all -> revoked(all, asked))
-                        .thenApply(done -> AuthRoleRevokePermissionResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthRoleRevokePermissionResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
     }
 
-    /** The ends of a range are two keys, which may be long. */
-    private static Signature signature(String name, String path, Rule rule, boolean isWrite) {
-        return new Signature(
-                AuthCalls.SERVICE + name, List.of("/v3/auth/role/" + path), rule, isWrite, 4 * EtcdApi.REST);
-    }
-
-    private CompletableFuture<Void> change(
+    private CompletableFuture<ResponseHeader> change(
             Request request, String name, Function<Accounts, @Nullable AccountChange> decision) {
         request.setSubjects(() -> List.of(Subject.ofAccount("role", name)));
-        return accounts.change(request, decision);
+        return accounts.change(request, decision).thenApply(done -> headers.now());
     }
 
     private static Role role(Accounts all, String name) {

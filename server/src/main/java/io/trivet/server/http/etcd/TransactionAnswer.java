@@ -74,17 +74,17 @@ final class TransactionAnswer {
         throw new AssertionError(result);
     }
 
-    static PutResponse.Builder put(OperationResult.Put put, ResponseHeader header) {
+    static PutResponse put(OperationResult.Put put, ResponseHeader header) {
         PutResponse.Builder answer = PutResponse.newBuilder().setHeader(header);
         Item previous = put.previous();
-        return previous == null ? answer : answer.setPrevKv(record(previous));
+        return (previous == null ? answer : answer.setPrevKv(record(previous))).build();
     }
 
-    static DeleteRangeResponse.Builder deleted(OperationResult.Deleted deleted, ResponseHeader header) {
+    static DeleteRangeResponse deleted(OperationResult.Deleted deleted, ResponseHeader header) {
         DeleteRangeResponse.Builder answer =
                 DeleteRangeResponse.newBuilder().setHeader(header).setDeleted(deleted.count());
         deleted.records().forEach(item -> answer.addPrevKvs(record(item)));
-        return answer;
+        return answer.build();
     }
 
     private static KeyValue record(Item item) {

@@ -14,13 +14,14 @@ import io.trivet.etcd.AuthUserListRequest;
 import io.trivet.etcd.AuthUserListResponse;
 import io.trivet.etcd.AuthUserRevokeRoleRequest;
 import io.trivet.etcd.AuthUserRevokeRoleResponse;
+import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.auth.Passwords;
 import io.trivet.server.auth.Secrets;
 import io.trivet.server.http.access.AccountWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.TokenService;
@@ -54,42 +55,38 @@ final class UserCalls {
     }
 
     void addTo(EtcdMethods methods) {
-        methods.add(signature("UserAdd", "add", Rule.ADMIN, true), AuthUserAddRequest.getDefaultInstance(), this::add);
+        EtcdService auth = AuthCalls.AUTH;
+        methods.add(auth.write("UserAdd", "user/add"), AuthUserAddRequest.getDefaultInstance(), this::add);
         methods.add(
-                signature("UserChangePassword", "changepw", Rule.ADMIN, true),
+                auth.write("UserChangePassword", "user/changepw"),
                 AuthUserChangePasswordRequest.getDefaultInstance(),
                 this::changePassword);
         methods.add(
-                signature("UserGet", "get", Rule.IN_HANDLER, false),
+                auth.with(Rule.IN_HANDLER).read("UserGet", "user/get"),
                 AuthUserGetRequest.getDefaultInstance(),
                 this::get);
+        methods.add(auth.read("UserList", "user/list"), AuthUserListRequest.getDefaultInstance(), this::list);
         methods.add(
-                signature("UserList", "list", Rule.ADMIN, false), AuthUserListRequest.getDefaultInstance(), this::list);
-        methods.add(
-                signature("UserDelete", "delete", Rule.ADMIN, true),
+                auth.write("UserDelete", "user/delete"),
                 AuthUserDeleteRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), UserCalls::deletion)
-                        .thenApply(done -> AuthUserDeleteResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthUserDeleteResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
         methods.add(
-                signature("UserGrantRole", "grant", Rule.ADMIN, true),
+                auth.write("UserGrantRole", "user/grant"),
                 AuthUserGrantRoleRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getUser(), (all, user) -> granted(all, user, asked.getRole()))
-                        .thenApply(done -> AuthUserGrantRoleResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthUserGrantRoleResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
         methods.add(
-                signature("UserRevokeRole", "revoke", Rule.ADMIN, true),
+                auth.write("UserRevokeRole", "user/revoke"),
                 AuthUserRevokeRoleRequest.getDefaultInstance(),
                 (request, asked) -> change(request, asked.getName(), (all, user) -> revoked(all, user, asked.getRole()))
-                        .thenApply(done -> AuthUserRevokeRoleResponse.newBuilder()
-                                .setHeader(headers.now())
+                        .thenApply(header -> AuthUserRevokeRoleResponse.newBuilder()
+                                .setHeader(header)
                                 .build()));
-    }
-
-    private static Signature signature(String name, String path, Rule rule, boolean isWrite) {
-        return new Signature(AuthCalls.SERVICE + name, List.of("/v3/auth/user/" + path), rule, isWrite, EtcdApi.REST);
     }
 
     private CompletableFuture<AuthUserAddResponse> add(Request request, AuthUserAddRequest asked) {
@@ -135,8 +132,8 @@ final class UserCalls {
                                         made.hash(),
                                         made.login().with(login(user).roles()))),
                         request.executor())
-                .thenApply(done -> AuthUserChangePasswordResponse.newBuilder()
-                        .setHeader(headers.now())
+                .thenApply(header -> AuthUserChangePasswordResponse.newBuilder()
+                        .setHeader(header)
                         .build());
     }
 
@@ -162,10 +159,11 @@ final class UserCalls {
     }
 
     /** Changes a user that must exist. */
-    private CompletableFuture<Void> change(
+    private CompletableFuture<ResponseHeader> change(
             Request request, String name, BiFunction<Accounts, Token, @Nullable AccountChange> decision) {
         request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
-        return accounts.change(request, all -> decision.apply(all, user(all, name)));
+        return accounts.change(request, all -> decision.apply(all, user(all, name)))
+                .thenApply(done -> headers.now());
     }
 
     private static Token user(Accounts all, String name) {

@@ -5,11 +5,17 @@ import io.trivet.etcd.WatchCancelRequest;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.server.auth.Authorization;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.StreamAccess;
+import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
+import io.trivet.server.http.etcd.rpc.EtcdMethods;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.etcd.rpc.MessageStream;
@@ -22,6 +28,7 @@ import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.server.service.watch.WatchedKeys;
+import io.trivet.server.service.watch.Watcher;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
 import java.time.Duration;
@@ -83,7 +90,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private XnioExecutor.@Nullable Key timer;
 
     /** @param leaderPatience how long a client that wants a leader waits for one */
-    WatchCall(
+    private WatchCall(
             Request request,
             Services services,
             AnswerHeaders headers,
@@ -97,6 +104,15 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         this.stream = stream;
         this.patience = "true".equals(request.header(WANTS_LEADER)) ? leaderPatience : null;
         this.answers = new OrderedAnswers(stream);
+    }
+
+    static void addTo(EtcdMethods methods, Services services, AnswerHeaders headers, NodeConfig config) {
+        int keys = 2 * config.limits().maxKeyBytes() + EtcdApi.REST;
+        Duration leaderPatience = config.raft().maxStalenessForEtcdWatches();
+        methods.addStream(
+                new EtcdService("etcdserverpb.Watch", "/v3/", Rule.IN_HANDLER, keys).read("Watch", "watch"),
+                WatchRequest.getDefaultInstance(),
+                (request, stream) -> new WatchCall(request, services, headers, stream, leaderPatience));
     }
 
     @Override
@@ -157,7 +173,17 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         }
         var wanted = new io.trivet.server.service.watch.WatchRequest(
                 WatchedKeys.of(range), first == 0 ? Start.NOW : Start.AT_ANY, first, false, Long.MAX_VALUE);
-        return service.openHere(wanted, WatchCalls.watcher(now, range, watches.isEmpty()), patience, here);
+        return service.openHere(wanted, watcher(now, range, watches.isEmpty()), patience, here);
+    }
+
+    /**
+     * The client of a watch that begins now, and goes on for as long as the client may read its keys.
+     *
+     * @param isFirst whether its stream has no other watch, with which it would share the connection
+     */
+    static Watcher watcher(Request request, KeyRange keys, boolean isFirst) {
+        Authorization lasting = request.authorization().lasting();
+        return new Watcher(() -> lasting.mayStillRead(keys), isFirst && request.ownsConnection());
     }
 
     private long newId(WatchCreateRequest asked) {
@@ -189,32 +215,25 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         }
     }
 
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(headers.at(revision)).setWatchId(id);
+    }
+
     private WatchResponse refused(String reason) {
-        return WatchResponse.newBuilder()
-                .setHeader(headers.at(service.revision()))
-                .setWatchId(NO_ID)
-                .setCreated(true)
-                .setCanceled(true)
-                .setCancelReason(reason)
-                .build();
+        return cancelled(NO_ID, reason).setCreated(true).build();
     }
 
     private WatchResponse created(long id, long revision) {
-        return WatchResponse.newBuilder()
-                .setHeader(headers.at(revision))
-                .setWatchId(id)
-                .setCreated(true)
-                .build();
+        return response(id, revision).setCreated(true).build();
     }
 
     /** A watch whose past is forgotten is created, and then ends: so its client lists anew, and keeps the stream for others. */
     private void refuse(WatchCreateRequest asked, Throwable failure) {
-        Failure.Compacted past = compacted(failure);
         GrpcStatus status = status(failure);
-        if (past != null) {
+        if (Failure.of(failure) instanceof Failure.Compacted past) {
             long id = newId(asked);
             answers.add(created(id, service.revision()));
-            answers.add(WatchEvents.compacted(id, headers.at(service.revision()), past.compactedRevision()));
+            answers.add(compacted(id, past));
         } else if (status.equals(EtcdErrors.TOO_MANY_REQUESTS)) {
             refuseForLackOfRoom();
         } else if (status.code() == Code.UNAVAILABLE) {
@@ -253,25 +272,23 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return hasToken() ? !request.authorization().hasEnded() : !watches.isEmpty();
     }
 
-    private static Failure.@Nullable Compacted compacted(Throwable failure) {
-        return Failure.of(failure) instanceof Failure.Compacted past ? past : null;
-    }
-
     private void cancel(WatchCancelRequest asked) {
         WatchEvents events = watches.remove(asked.getWatchId());
         if (events != null) {
             events.close();
             unfinished = unfinished == events ? null : unfinished;
-            answers.add(cancelled(events, ""));
+            answers.add(cancelled(events.id(), "").build());
         }
     }
 
-    private WatchResponse cancelled(WatchEvents events, String reason) {
-        return WatchResponse.newBuilder()
-                .setHeader(headers.at(service.revision()))
-                .setWatchId(events.id())
-                .setCanceled(true)
-                .setCancelReason(reason)
+    private WatchResponse.Builder cancelled(long id, String reason) {
+        return response(id, service.revision()).setCanceled(true).setCancelReason(reason);
+    }
+
+    /** Ends a watch whose past is forgotten. */
+    private WatchResponse compacted(long id, Failure.Compacted past) {
+        return cancelled(id, "")
+                .setCompactRevision(CompactedRevision.toEtcd(past.compactedRevision()))
                 .build();
     }
 
@@ -287,14 +304,14 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         if (isProgressAsked && !watches.isEmpty() && haveAllTold(revision)) {
             if (revision >= latest) {
                 isProgressAsked = false;
-                return progress(NO_ID, revision);
+                return response(NO_ID, revision).build();
             }
             service.whenInStep(stream::wake); // not all have heard of the latest yet
         }
         for (WatchEvents events = quiet.poll(); events != null; events = quiet.poll()) {
             if (watches.get(events.id()) == events && events.hasTold(revision) && revision >= latest) {
                 events.tellProgress(revision);
-                return progress(events.id(), revision);
+                return response(events.id(), revision).build();
             }
         }
         return null;
@@ -307,13 +324,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             }
         }
         return true;
-    }
-
-    private WatchResponse progress(long id, long revision) {
-        return WatchResponse.newBuilder()
-                .setHeader(headers.at(revision))
-                .setWatchId(id)
-                .build();
     }
 
     private void isReady(WatchEvents events) {
@@ -354,11 +364,11 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         } catch (FailureException e) {
             watches.remove(events.id(), events);
             events.close();
-            Failure.Compacted past = compacted(e);
-            if (past != null) {
-                return WatchEvents.compacted(events.id(), headers.at(service.revision()), past.compactedRevision());
+            if (e.failure() instanceof Failure.Compacted past) {
+                return compacted(events.id(), past);
             } else if (ErrorAnswers.isRefusal(e) && mayGoOn()) {
-                return cancelled(events, EtcdErrors.PERMISSION_DENIED.text());
+                return cancelled(events.id(), EtcdErrors.PERMISSION_DENIED.text())
+                        .build();
             }
             stream.end(EtcdErrors.forNextNode(status(e)));
             return null;
@@ -374,12 +384,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         }
         timer = watches.isEmpty() ? null : stream.after(PROGRESS_INTERVAL, this::tick);
         stream.wake();
-    }
-
-    /** The client may still read. */
-    @Override
-    public void halfClosed() {
-        // gRPC's clients end a watch by cancelling the call; those of the gateway send one request, and read on.
     }
 
     @Override

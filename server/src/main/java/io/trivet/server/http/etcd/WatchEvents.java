@@ -4,13 +4,11 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.Event;
 import io.trivet.etcd.Event.EventType;
 import io.trivet.etcd.KeyValue;
-import io.trivet.etcd.ResponseHeader;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchCreateRequest.FilterType;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.Change.Kind;
@@ -181,16 +179,6 @@ final class WatchEvents {
 
     void beginInterval() {
         hasToldInInterval = false;
-    }
-
-    /** Ends a watch whose past is forgotten. */
-    static WatchResponse compacted(long id, ResponseHeader header, long compactedRevision) {
-        return WatchResponse.newBuilder()
-                .setHeader(header)
-                .setWatchId(id)
-                .setCanceled(true)
-                .setCompactRevision(CompactedRevision.toEtcd(compactedRevision))
-                .build();
     }
 
     void close() {

@@ -15,7 +15,7 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
@@ -73,23 +73,17 @@ public final class MigrationCalls {
     }
 
     public void addTo(EtcdMethods methods) {
+        EtcdService migration = new EtcdService("trivet.Migration", "", Rule.ADMIN, REST);
         methods.add(
-                new Signature("trivet.Migration/Status", List.of(), Rule.ADMIN, false, REST),
+                migration.read("Status"),
                 MigrationStatusRequest.getDefaultInstance(),
                 (request, asked) -> keys.whenFresh(
                         ReadOptions.linearizable(request.timeout()),
                         request.executor(),
                         readers,
                         () -> keys.view(this::status)));
-        methods.add(
-                new Signature(
-                        "trivet.Migration/Step",
-                        List.of(),
-                        Rule.ADMIN,
-                        true,
-                        Math.max(MAX_STEP_BYTES, limits.maxValueBytes()) + REST),
-                MigrationRequest.getDefaultInstance(),
-                this::step);
+        int stepBytes = Math.max(MAX_STEP_BYTES, limits.maxValueBytes()) + REST;
+        methods.add(migration.withMaxBytes(stepBytes).write("Step"), MigrationRequest.getDefaultInstance(), this::step);
     }
 
     private MigrationStatus status(StoreView view) {

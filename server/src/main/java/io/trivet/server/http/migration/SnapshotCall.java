@@ -10,7 +10,7 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.BackupAnswer;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
-import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GatewayJson;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
@@ -26,7 +26,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -53,13 +52,10 @@ public final class SnapshotCall {
     }
 
     public void addTo(EtcdMethods methods) {
+        EtcdService maintenance =
+                new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.OPERATE_ALONE, 1024);
         methods.add(
-                new Signature(
-                        "etcdserverpb.Maintenance/Snapshot",
-                        List.of("/v3/maintenance/snapshot"),
-                        Rule.OPERATE_ALONE,
-                        false,
-                        1024),
+                maintenance.read("Snapshot", "snapshot"),
                 SnapshotRequest.getDefaultInstance(),
                 (request, asked) -> snapshot(request, GrpcMessages.MEDIA_TYPE, GrpcMessages::encode),
                 (request, asked) -> snapshot(request, Json.MEDIA_TYPE, GatewayJson::streamed));

@@ -1,9 +1,7 @@
 package io.trivet.server.http.etcd.rpc;
 
 import io.trivet.server.http.access.Rule;
-import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Response;
-import java.util.concurrent.CompletableFuture;
+import io.trivet.server.http.message.Endpoint;
 
 /**
  * One method of etcd's API at one address.
@@ -20,11 +18,5 @@ public record EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, b
     /** One whose request is a POST. */
     public EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, Endpoint endpoint) {
         this(path, rule, maxBody, isWrite, false, endpoint);
-    }
-
-    /** Runs on an I/O thread and must not block. */
-    @FunctionalInterface
-    public interface Endpoint {
-        CompletableFuture<Response> handle(Request request);
     }
 }

@@ -11,6 +11,7 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.message.Body;
+import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -75,6 +76,11 @@ public final class EtcdMethods {
 
     public List<EtcdMethod> all() {
         return all;
+    }
+
+    /** Adds one that is not counted in the metrics. */
+    public void add(EtcdMethod method) {
+        all.add(method);
     }
 
     /** @param prototype of the message that the client sends */
@@ -156,27 +162,31 @@ public final class EtcdMethods {
      */
     public <Q extends Message> void addStream(
             Signature signature, Q prototype, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
-        addGateway(signature, request -> {
-            StreamFormat<Q> format = new GatewayStreamFormat<>(prototype);
-            return stream(
-                    signature,
-                    request,
-                    200,
-                    Json.MEDIA_TYPE,
-                    exchange -> MessageStream.start(
-                            exchange, request.body(), format, streams, bodies, stream -> call.apply(request, stream)));
-        });
-        addWebSocket(signature, request -> {
-            StreamFormat<Q> format = new GatewayStreamFormat<>(prototype);
-            int maxBytes = GATEWAY_FACTOR * signature.maxBytes();
-            return stream(
-                    signature,
-                    request,
-                    101,
-                    null,
-                    exchange -> MessageStream.startWebSocket(
-                            exchange, maxBytes, format, streams, bodies, stream -> call.apply(request, stream)));
-        });
+        StreamFormat<Q> lines = new GatewayStreamFormat<>(prototype); // has no state
+        int maxBytes = GATEWAY_FACTOR * signature.maxBytes();
+        addGateway(
+                signature,
+                request -> stream(
+                        signature,
+                        request,
+                        200,
+                        Json.MEDIA_TYPE,
+                        exchange -> MessageStream.start(
+                                exchange,
+                                request.body(),
+                                lines,
+                                streams,
+                                bodies,
+                                stream -> call.apply(request, stream))));
+        addWebSocket(
+                signature,
+                request -> stream(
+                        signature,
+                        request,
+                        101,
+                        null,
+                        exchange -> MessageStream.startWebSocket(
+                                exchange, maxBytes, lines, streams, bodies, stream -> call.apply(request, stream))));
         addGrpc(signature, 0, request -> {
             if (request.isLeaderless()) { // a watch would stay here, and hear nothing
                 throw EtcdErrors.NO_LEADER.exception();
@@ -203,13 +213,13 @@ public final class EtcdMethods {
         return CompletableFuture.completedFuture(new Response(status, Map.of(), mediaType, new Body.Pushed(start)));
     }
 
-    private void addGrpc(Signature signature, int maxBody, EtcdMethod.Endpoint endpoint) {
+    private void addGrpc(Signature signature, int maxBody, Endpoint endpoint) {
         String path = "/" + signature.name();
         all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
         metrics.add(path, signature.name());
     }
 
-    private void addGateway(Signature signature, EtcdMethod.Endpoint endpoint) {
+    private void addGateway(Signature signature, Endpoint endpoint) {
         int maxBody = GATEWAY_FACTOR * signature.maxBytes();
         for (String path : signature.gateway()) {
             all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
@@ -217,7 +227,7 @@ public final class EtcdMethods {
         }
     }
 
-    private void addWebSocket(Signature signature, EtcdMethod.Endpoint endpoint) {
+    private void addWebSocket(Signature signature, Endpoint endpoint) {
         for (String path : signature.gateway()) {
             all.add(new EtcdMethod(path, signature.rule(), 0, signature.isWrite(), true, endpoint));
         }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * How the messages of a {@link StreamedCall} are written. One for each call.
+ * How the messages of a {@link StreamedCall} are written. One that keeps an unfinished message serves one call.
  *
  * @param <Q> what the client sends
  */

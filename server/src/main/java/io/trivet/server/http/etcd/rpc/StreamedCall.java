@@ -13,8 +13,11 @@ public interface StreamedCall<Q extends Message> {
     /** Takes the client's next message. */
     void received(Q message);
 
-    /** The client sends nothing more, and still reads. */
-    void halfClosed();
+    /**
+     * The client sends nothing more, and still reads. So most calls go on: gRPC's clients end a watch by cancelling the call, and those
+     * of the gateway send one request, and read on.
+     */
+    default void halfClosed() {}
 
     /**
      * What to send next; null when there is nothing yet. The call wakes the stream by {@link MessageStream#wake} once there is something. Asked for only when

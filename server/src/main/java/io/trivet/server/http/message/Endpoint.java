@@ -1,8 +1,5 @@
-package io.trivet.server.http;
+package io.trivet.server.http.message;
 
-import io.trivet.server.http.message.ProblemException;
-import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Response;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -10,6 +7,6 @@ import java.util.concurrent.CompletableFuture;
  * its future with one.
  */
 @FunctionalInterface
-interface Endpoint {
+public interface Endpoint {
     CompletableFuture<Response> handle(Request request);
 }

@@ -1,0 +1,40 @@
+package io.trivet.server.http.etcd.rpc;
+
+import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.etcd.rpc.EtcdMethods.Signature;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the methods of a gRPC service have in common. Makes their signatures.
+ *
+ * @param name as in {@code etcdserverpb.KV}
+ * @param gateway how their paths in the JSON gateway begin
+ * @param rule what a token must allow
+ * @param maxBytes how long a message of the client may be
+ */
+public record EtcdService(String name, String gateway, Rule rule, int maxBytes) {
+
+    /** For a method that changes no data. It has no path if the gateway does not have it. */
+    public Signature read(String method, String... paths) {
+        return signature(method, paths, false);
+    }
+
+    /** The same for one that may change data. */
+    public Signature write(String method, String... paths) {
+        return signature(method, paths, true);
+    }
+
+    private Signature signature(String method, String[] paths, boolean isWrite) {
+        List<String> whole = Stream.of(paths).map(gateway::concat).toList();
+        return new Signature(name + "/" + method, whole, rule, isWrite, maxBytes);
+    }
+
+    public EtcdService with(Rule other) {
+        return new EtcdService(name, gateway, other, maxBytes);
+    }
+
+    public EtcdService withMaxBytes(int other) {
+        return new EtcdService(name, gateway, rule, other);
+    }
+}
