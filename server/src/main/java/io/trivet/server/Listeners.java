@@ -54,7 +54,7 @@ final class Listeners {
         raftTls = openTls("raft", config.raft().tls(), 1);
         clients = parts.add(IoThreads.start("trivet-clients", config.http().ioThreads()));
         try {
-            http = HttpServer.start(scheduler, config, clients, httpTls, audit, metrics, scrapes);
+            http = new HttpServer(scheduler, config, clients, httpTls, audit, metrics, scrapes);
         } catch (RuntimeException e) {
             throw cannotListen("http", config.http().listen(), e);
         }

@@ -66,8 +66,8 @@ class HttpStopTest {
                     ? null
                     : TlsConnections.open(
                             SystemScheduler.INSTANCE, "http.tls", config.http().tls(), 1);
-            HttpServer server = HttpServer.start(
-                    SystemScheduler.INSTANCE, config, threads, tls, null, new Metrics(), Runnable::run);
+            HttpServer server =
+                    new HttpServer(SystemScheduler.INSTANCE, config, threads, tls, null, new Metrics(), Runnable::run);
             List<Thread> clients = new ArrayList<>();
             for (int c = 0; c < CLIENTS; c++) {
                 Thread client = new Thread(() -> ask(port, answers));

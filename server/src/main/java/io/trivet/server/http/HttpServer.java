@@ -62,34 +62,8 @@ public final class HttpServer {
     private final RequestLoad load;
 
     private final NodeConfig config;
-    private final MetricsHandler metrics;
+    private final MetricsHandler scrape;
     private final ProbeServer probes;
-
-    private HttpServer(
-            Scheduler scheduler,
-            NodeConfig config,
-            AcceptingChannel<StreamConnection> listener,
-            Dispatcher dispatcher,
-            BodyLimits bodies,
-            AnswerLimits answers,
-            ClientConnections connections,
-            LastingAnswers lasting,
-            Authenticator authenticator,
-            RequestLoad load,
-            MetricsHandler metrics) {
-        this.scheduler = scheduler;
-        this.config = config;
-        this.listener = listener;
-        this.dispatcher = dispatcher;
-        this.bodies = bodies;
-        this.answers = answers;
-        this.connections = connections;
-        this.lasting = lasting;
-        this.authenticator = authenticator;
-        this.load = load;
-        this.metrics = metrics;
-        this.probes = new ProbeServer(config, metrics, Probes.whileStarting(dispatcher::waitsFor));
-    }
 
     /**
      * Starts to listen. Until {@link #serve} is called, every request is answered that the node is starting.
@@ -100,7 +74,7 @@ public final class HttpServer {
      * @param scrapes creates the answers of {@code /metrics}; rejects what is too much
      * @throws RuntimeException caused by {@link java.net.BindException} when the address is not available
      */
-    public static HttpServer start(
+    public HttpServer(
             Scheduler scheduler,
             NodeConfig config,
             IoThreads threads,
@@ -108,22 +82,23 @@ public final class HttpServer {
             @Nullable AuditLog audit,
             Metrics metrics,
             Executor scrapes) {
+        this.scheduler = scheduler;
+        this.config = config;
         NodeConfig.Http http = config.http();
         long bytes = config.limits().maxInflightBytes();
-        MetricsHandler scrape = new MetricsHandler(metrics, scrapes);
-        Authenticator authenticator = new Authenticator(scheduler, config.auth());
+        scrape = new MetricsHandler(metrics, scrapes);
+        authenticator = new Authenticator(scheduler, config.auth());
         HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
         ResponseMemory unread = new ResponseMemory(
                 scheduler, ResponseMemory.limit(bytes, Runtime.getRuntime().maxMemory()));
         metrics.gauge(
                 "trivet.http.unread.bytes", "Responses that clients have not read yet", unread, ResponseMemory::used);
-        AnswerLimits answers = new AnswerLimits(scheduler, unread, http.idleTimeout());
-        ClientConnections connections =
-                new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES, unread::isFull);
-        LastingAnswers lasting = new LastingAnswers(connections);
-        RequestLoad load = new RequestLoad(scheduler, config);
-        BodyLimits bodies = new BodyLimits(new TransferMemory(scheduler, bytes), http.requestBodyTimeout());
-        Dispatcher dispatcher = new Dispatcher(
+        answers = new AnswerLimits(scheduler, unread, http.idleTimeout());
+        connections = new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES, unread::isFull);
+        lasting = new LastingAnswers(connections);
+        load = new RequestLoad(scheduler, config);
+        bodies = new BodyLimits(new TransferMemory(scheduler, bytes), http.requestBodyTimeout());
+        dispatcher = new Dispatcher(
                 scheduler,
                 config,
                 authenticator,
@@ -134,29 +109,18 @@ public final class HttpServer {
                 metrics,
                 load,
                 scrape);
+        probes = new ProbeServer(config, scrape, Probes.whileStarting(dispatcher::waitsFor));
         opened.setRootHandler(new Http2Upgrade(dispatcher));
         try {
-            AcceptingChannel<StreamConnection> listener = threads.listen(
+            listener = threads.listen(
                     new InetSocketAddress(http.listen().host(), http.listen().port()),
                     socketOptions(connections.maxAccepted()),
                     connections::accept);
-            connections.closeIdle(threads.worker().getIoThread());
-            listener.resumeAccepts();
-            return new HttpServer(
-                    scheduler,
-                    config,
-                    listener,
-                    dispatcher,
-                    bodies,
-                    answers,
-                    connections,
-                    lasting,
-                    authenticator,
-                    load,
-                    scrape);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        connections.closeIdle(threads.worker().getIoThread());
+        listener.resumeAccepts();
     }
 
     static OptionMap socketOptions(int maxConnections) {
@@ -212,7 +176,7 @@ public final class HttpServer {
     public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
         List<Route> routes =
-                new ArrayList<>(Routes.of(services, authenticator, load, metrics, monitor, answers, config));
+                new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, answers, config));
         EtcdMethods etcd = new EtcdMethods(answers, bodies, dispatcher.etcdCalls());
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));

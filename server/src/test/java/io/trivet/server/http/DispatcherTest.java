@@ -27,8 +27,8 @@ class DispatcherTest {
         String address = "127.0.0.1:" + port;
         NodeConfig config = ConfigLoader.load(null, List.of("http.listen=" + address, "members[0].http=" + address));
         try (IoThreads threads = IoThreads.start("test-clients", 1)) {
-            HttpServer server = HttpServer.start(
-                    SystemScheduler.INSTANCE, config, threads, null, null, new Metrics(), Runnable::run);
+            HttpServer server =
+                    new HttpServer(SystemScheduler.INSTANCE, config, threads, null, null, new Metrics(), Runnable::run);
             server.serve(List.of(Route.read("/counted", Rule.OPEN, DispatcherTest::answer)));
             try (Socket client = new Socket("127.0.0.1", port)) {
                 client.setSoTimeout(30_000);
