@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An object in a body, with its place in there, which every error message names. Every accessor may throw a 400. */
@@ -19,6 +22,10 @@ public final class JsonObject {
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonReader.parsers(MAX_DIGITS))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+
+    /** The fields that hold bytes, by the name that they have in base64. */
+    private static final Map<String, String> OF_BASE64 = Stream.of("key", "value", "prefix", "start", "end")
+            .collect(Collectors.toUnmodifiableMap(name -> name + "_base64", name -> name));
 
     private final String place;
     private final JsonNode fields;
@@ -43,14 +50,17 @@ public final class JsonObject {
         return malformed(at + " " + what);
     }
 
-    /** @throws ProblemException when there is any other field */
+    /** @throws ProblemException when there is any other field than these, or their form in base64 */
     public void requireOnly(Set<String> names) {
         for (Iterator<String> there = fields.fieldNames(); there.hasNext(); ) {
             String name = there.next();
-            if (!names.contains(name)) {
-                throw wrong(
-                        JsonMistakes.excerpt(name),
-                        "is not known here; known are " + String.join(", ", new TreeSet<>(names)));
+            if (!names.contains(OF_BASE64.getOrDefault(name, name))) {
+                Set<String> known = new TreeSet<>(names);
+                names.stream()
+                        .map(plain -> plain + "_base64")
+                        .filter(OF_BASE64::containsKey)
+                        .forEach(known::add);
+                throw wrong(JsonMistakes.excerpt(name), "is not known here; known are " + String.join(", ", known));
             }
         }
     }
@@ -104,11 +114,7 @@ public final class JsonObject {
     }
 
     public String requiredText(String name) {
-        String text = text(name);
-        if (text == null) {
-            throw wrong(name, "is missing");
-        }
-        return text;
+        return required(name, text(name));
     }
 
     /** The text {@code name} in UTF-8, or the decoded {@code name_base64}; null when both are missing. */
@@ -128,11 +134,14 @@ public final class JsonObject {
     }
 
     byte[] requiredBytes(String name) {
-        byte[] bytes = bytes(name);
-        if (bytes == null) {
+        return required(name, bytes(name));
+    }
+
+    private <T> T required(String name, @Nullable T value) {
+        if (value == null) {
             throw wrong(name, "is missing");
         }
-        return bytes;
+        return value;
     }
 
     /** @return the number, or {@code absent} when it is missing */

@@ -20,7 +20,7 @@ public record LockJson(Lifetime lifetime, String ttl, byte[] value, String conte
     /** @throws ProblemException 400 when the body is anything else, or 413 for a value that is too long */
     public static LockJson parse(Request request) {
         JsonObject json = JsonObject.parse(request.body());
-        json.requireOnly(Set.of("ttl", "lease", "wait", "value", "value_base64"));
+        json.requireOnly(Set.of("ttl", "lease", "wait", "value"));
         Lifetime lifetime = Lifetimes.of(json);
         if (lifetime instanceof Lifetime.Forever || lifetime instanceof Lifetime.Kept) {
             throw json.wrong("ttl", "must say how long the lock is held, or lease with what it ends");

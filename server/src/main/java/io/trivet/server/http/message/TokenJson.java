@@ -54,7 +54,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
     }
 
     private static Permission permission(Request request, JsonObject json) {
-        json.requireOnly(Set.of("access", "prefix", "prefix_base64", "key", "key_base64"));
+        json.requireOnly(Set.of("access", "prefix", "key"));
         Access access = access(json);
         byte[] prefix = json.bytes("prefix");
         byte[] key = json.bytes("key");

@@ -42,8 +42,8 @@ public final class TransactionJson {
             "gt", Relation.GREATER,
             "ge", Relation.GREATER_OR_EQUAL,
             "ne", Relation.NOT_EQUAL));
-    private static final Set<String> COMPARISON = Set.of(
-            "key", "key_base64", "exists", "value", "value_base64", "mod_revision", "create_revision", "version");
+    private static final Set<String> COMPARISON =
+            Set.of("key", "exists", "value", "mod_revision", "create_revision", "version");
 
     private static final Map<Class<? extends Operation>, String> NAMES = Map.of(
             Operation.Put.class, "put",
@@ -142,46 +142,26 @@ public final class TransactionJson {
         String name = json.text("op");
         switch (name == null ? "" : name) {
             case "put":
-                json.requireOnly(Set.of(
-                        "op",
-                        "key",
-                        "key_base64",
-                        "value",
-                        "value_base64",
-                        "content_type",
-                        "ttl",
-                        "lease",
-                        "previous"));
+                json.requireOnly(Set.of("op", "key", "value", "content_type", "ttl", "lease", "previous"));
                 Set<Option> options = json.flag("previous") ? Set.of(Option.RETURN_PREVIOUS) : Set.of();
                 return new Operation.Put(key(json), value(json), contentType(json), Lifetimes.of(json), options);
             case "append":
-                json.requireOnly(Set.of(
-                        "op", "prefix", "prefix_base64", "value", "value_base64", "content_type", "ttl", "lease"));
+                json.requireOnly(Set.of("op", "prefix", "value", "content_type", "ttl", "lease"));
                 return new Operation.Append(
                         request.checkedPrefix(json.requiredBytes("prefix")),
                         value(json),
                         contentType(json),
                         Lifetimes.of(json));
             case "add":
-                json.requireOnly(Set.of("op", "key", "key_base64", "by", "ttl", "lease"));
+                json.requireOnly(Set.of("op", "key", "by", "ttl", "lease"));
                 return new Operation.Add(key(json), json.number("by", -MAX_NUMBER, MAX_NUMBER, 1), Lifetimes.of(json));
             case "get":
-                json.requireOnly(Set.of("op", "key", "key_base64"));
+                json.requireOnly(Set.of("op", "key"));
                 return new Operation.Get(key(json));
             case "delete":
                 return delete(json);
             case "list":
-                json.requireOnly(Set.of(
-                        "op",
-                        "prefix",
-                        "prefix_base64",
-                        "start",
-                        "start_base64",
-                        "end",
-                        "end_base64",
-                        "limit",
-                        "keys_only",
-                        "reverse"));
+                json.requireOnly(Set.of("op", "prefix", "start", "end", "limit", "keys_only", "reverse"));
                 int most = request.limits().maxPageEntries();
                 int limit = (int) json.number("limit", 1, most, Math.min(most, DEFAULT_LIMIT));
                 KeyRange range = range(json);
@@ -193,17 +173,7 @@ public final class TransactionJson {
     }
 
     private Operation delete(JsonObject json) {
-        json.requireOnly(Set.of(
-                "op",
-                "key",
-                "key_base64",
-                "prefix",
-                "prefix_base64",
-                "start",
-                "start_base64",
-                "end",
-                "end_base64",
-                "previous"));
+        json.requireOnly(Set.of("op", "key", "prefix", "start", "end", "previous"));
         boolean previous = json.flag("previous");
         KeyRange range = range(json);
         if (range == null) {
