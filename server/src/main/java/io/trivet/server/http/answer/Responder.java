@@ -75,9 +75,7 @@ public final class Responder {
     }
 
     private static int bytesInMemory(@Nullable Body body) {
-        return body instanceof Body.Whole whole
-                ? whole.bytes().length
-                : body instanceof Body.WithTrailers message ? message.bytes().length : 0;
+        return body instanceof Body.Whole whole ? whole.bytes().length : 0;
     }
 
     private void write(HttpServerExchange exchange, Response response, WholeAnswer answer) {
@@ -107,11 +105,9 @@ public final class Responder {
         }
         if (exchange.getRequestMethod().equals(Methods.HEAD)) {
             exchange.endExchange();
-        } else if (body instanceof Body.Whole whole && (isHttp2 || whole.bytes().length > ResponseMemory.TINY_BYTES)) {
+        } else if (body instanceof Body.Whole whole && (isHttp2 || !isTiny(whole))) {
+            putTrailers(exchange, whole.trailers());
             answer.send(whole.bytes());
-        } else if (body instanceof Body.WithTrailers message) {
-            putTrailers(exchange, message.trailers());
-            answer.send(message.bytes());
         } else if (body instanceof Body.InParts parts) {
             putTrailers(exchange, parts.trailers());
             LongAnswer.send(exchange, parts, limits);
@@ -125,7 +121,12 @@ public final class Responder {
         }
     }
 
-    private static void putTrailers(HttpServerExchange exchange, Map<String, String> headers) {
+    private static boolean isTiny(Body.Whole body) {
+        return body.trailers().isEmpty() && body.length() <= ResponseMemory.TINY_BYTES;
+    }
+
+    /** Has headers sent behind the body; for HTTP/2 alone. */
+    public static void putTrailers(HttpServerExchange exchange, Map<String, String> headers) {
         if (headers.isEmpty()) {
             return;
         }

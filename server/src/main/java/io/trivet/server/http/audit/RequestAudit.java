@@ -110,7 +110,7 @@ public final class RequestAudit {
             ErrorFormat errors,
             Consumer<Response> send) {
         Body body = response.body();
-        if (body == null || body instanceof Body.Whole || body instanceof Body.WithTrailers) {
+        if (body == null || body instanceof Body.Whole) {
             send.accept(errors.response(write ? ErrorAnswers.notRecorded() : ErrorAnswers.auditUnavailable(), write));
         } else {
             send.accept(response); // which releases what it holds once it fails

@@ -13,23 +13,15 @@ public sealed interface Body {
     /** The size in bytes for Content-Length; {@link #UNKNOWN} when it is not known in advance. */
     long length();
 
-    /** A body in memory. */
-    record Whole(byte[] bytes) implements Body {
-        @Override
-        public long length() {
-            return bytes.length;
-        }
-    }
-
     /**
-     * A body in memory, with headers behind it; for HTTP/2 alone.
+     * A body in memory.
      *
-     * @param trailers the headers
+     * @param trailers headers behind the body; for HTTP/2 alone
      */
-    record WithTrailers(byte[] bytes, Map<String, String> trailers) implements Body {
+    record Whole(byte[] bytes, Map<String, String> trailers) implements Body {
         @Override
         public long length() {
-            return UNKNOWN; // Undertow sends no trailers behind a body of known length
+            return trailers.isEmpty() ? bytes.length : UNKNOWN; // Undertow sends no trailers behind a known length
         }
     }
 

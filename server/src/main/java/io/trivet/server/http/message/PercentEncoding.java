@@ -2,7 +2,9 @@ package io.trivet.server.http.message;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
+import java.util.function.IntPredicate;
 
 /** Percent-decoding to bytes (RFC 3986, section 2.1). Nothing is normalised, and no character is special. */
 public final class PercentEncoding {
@@ -20,17 +22,20 @@ public final class PercentEncoding {
 
     /** Encodes a part of a path, except for slashes and unreserved characters (RFC 3986, section 2.3). */
     public static String encodePath(byte[] bytes) {
-        StringBuilder path = new StringBuilder(bytes.length);
+        return encode(bytes, c -> (c < 0x80 && Character.isLetterOrDigit(c)) || "-._~/".indexOf(c) >= 0);
+    }
+
+    /** @param isPlain whether a byte, from 0 to 255, stands for itself */
+    public static String encode(byte[] bytes, IntPredicate isPlain) {
+        StringBuilder text = new StringBuilder(bytes.length);
         for (byte b : bytes) {
-            char c = (char) (b & 0xFF);
-            boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-            if (plain || "-._~/".indexOf(c) >= 0) {
-                path.append(c);
+            if (isPlain.test(b & 0xFF)) {
+                text.append((char) b);
             } else {
-                path.append(String.format(Locale.ROOT, "%%%02X", (int) c));
+                text.append(String.format(Locale.ROOT, "%%%02X", b));
             }
         }
-        return path.toString();
+        return text.toString();
     }
 
     private static byte[] decode(String raw, boolean plusIsSpace) {
@@ -52,16 +57,12 @@ public final class PercentEncoding {
     }
 
     private static int octet(String raw, int percent) {
-        int high = percent + 2 < raw.length() ? hex(raw.charAt(percent + 1)) : -1;
-        int low = percent + 2 < raw.length() ? hex(raw.charAt(percent + 2)) : -1;
-        if (high < 0 || low < 0) {
+        if (percent + 2 >= raw.length()
+                || !HexFormat.isHexDigit(raw.charAt(percent + 1))
+                || !HexFormat.isHexDigit(raw.charAt(percent + 2))) {
             throw ErrorAnswers.badRequest(
                     "bad_percent_encoding", "a percent sign must be followed by two hexadecimal digits");
         }
-        return high << 4 | low;
-    }
-
-    private static int hex(char c) {
-        return c < 0x80 ? Character.digit(c, 16) : -1;
+        return HexFormat.fromHexDigits(raw, percent + 1, percent + 3);
     }
 }

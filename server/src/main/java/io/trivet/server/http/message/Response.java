@@ -24,7 +24,7 @@ public record Response(
         @Nullable Body body) {
 
     public Response(int status, Map<String, String> headers, @Nullable String contentType, byte[] body) {
-        this(status, headers, contentType, new Body.Whole(body));
+        this(status, headers, contentType, new Body.Whole(body, Map.of()));
     }
 
     /** The same with another body. */
@@ -34,6 +34,11 @@ public record Response(
 
     public static Response empty(int status, Map<String, String> headers) {
         return new Response(status, headers, null, (Body) null);
+    }
+
+    /** With the status 200, and no headers. */
+    public static Response json(ObjectNode body) {
+        return json(200, Map.of(), body);
     }
 
     public static Response json(int status, Map<String, String> headers, ObjectNode body) {

@@ -159,7 +159,7 @@ class LongRangeTest {
                 .setLimit(10)
                 .setRevision(revision)
                 .build();
-        return decode(((Body.WithTrailers) answer(request, memory(0))).bytes());
+        return decode(((Body.Whole) answer(request, memory(0))).bytes());
     }
 
     private Body.Parts parts(RangeRequest request, PartMemory memory) {

@@ -134,7 +134,7 @@ public final class EtcdMethods {
 
     /** The same for a message that is encoded, with its header. */
     public static Response overGrpc(byte[] answer) {
-        return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.WithTrailers(answer, OK));
+        return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.Whole(answer, OK));
     }
 
     /** One that is made part by part: of one message, or of several. */

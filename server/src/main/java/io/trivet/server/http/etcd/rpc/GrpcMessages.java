@@ -3,17 +3,15 @@ package io.trivet.server.http.etcd.rpc;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
+import io.trivet.server.http.message.PercentEncoding;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.server.protocol.http.HttpAttachments;
-import io.undertow.util.HeaderMap;
-import io.undertow.util.HttpString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -103,21 +101,11 @@ public final class GrpcMessages {
 
     /** Everything but visible ASCII, and the percent sign, is written as UTF-8 in hexadecimal. */
     private static String percentEncoded(String text) {
-        StringBuilder encoded = new StringBuilder();
-        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-            if (b >= ' ' && b <= '~' && b != '%') {
-                encoded.append((char) b);
-            } else {
-                encoded.append(String.format(Locale.ROOT, "%%%02X", b));
-            }
-        }
-        return encoded.toString();
+        return PercentEncoding.encode(text.getBytes(StandardCharsets.UTF_8), c -> c >= ' ' && c <= '~' && c != '%');
     }
 
     /** Has a status sent behind the last message. */
     public static void endWith(HttpServerExchange exchange, GrpcStatus status) {
-        HeaderMap trailers = new HeaderMap();
-        trailers(status).forEach((name, value) -> trailers.put(new HttpString(name), value));
-        exchange.putAttachment(HttpAttachments.RESPONSE_TRAILERS, trailers);
+        Responder.putTrailers(exchange, trailers(status));
     }
 }
