@@ -5,6 +5,7 @@ import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
+import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
@@ -117,11 +118,7 @@ final class BodyReader {
 
     /** Closes the connection unless the exchange is complete before. */
     private static void closeAfter(HttpServerExchange exchange, Duration time) {
-        XnioExecutor.Key cutOff = close(exchange, time);
-        exchange.addExchangeCompleteListener((done, next) -> {
-            cutOff.remove();
-            next.proceed();
-        });
+        RequestEnd.then(exchange, close(exchange, time)::remove);
     }
 
     /**
@@ -256,11 +253,15 @@ final class BodyReader {
             return length >= 0 || (share != null && share.grow(bytes));
         }
 
+        private void giveBack() {
+            if (share != null) {
+                share.giveBack();
+            }
+        }
+
         private void refuseRest(ProblemException problem) {
             if (end()) {
-                if (share != null) {
-                    share.giveBack();
-                }
+                giveBack();
                 body = NOTHING;
                 exchange.getRequestReceiver().pause();
                 discardRest(exchange);
@@ -271,9 +272,7 @@ final class BodyReader {
         @Override
         public void error(HttpServerExchange failed, IOException failure) {
             if (end()) {
-                if (share != null) {
-                    share.giveBack();
-                }
+                giveBack();
                 IoUtils.safeClose(exchange.getConnection());
             }
         }
@@ -295,9 +294,7 @@ final class BodyReader {
             if (!end()) {
                 return;
             }
-            if (share != null) {
-                share.giveBack();
-            }
+            giveBack();
             exchange.setPersistent(false);
             if (exchange.getConnection() instanceof HttpServerConnection) {
                 closeAfter(exchange, FAREWELL);

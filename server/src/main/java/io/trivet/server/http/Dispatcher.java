@@ -414,7 +414,7 @@ final class Dispatcher implements HttpHandler {
             }
             Parameters parameters = Parameters.parse(exchange.getQueryString(), route.parameters());
             byte[] key = PercentEncoding.decodePath(route.rawKey(path));
-            Request request = new Request(exchange, parameters, key, body, limits, caller, connections::watch);
+            Request request = new Request(exchange, parameters, key, body, limits, caller, connections::watch, null);
             route.check(request);
             return route.endpoint()
                     .handle(request)

@@ -68,10 +68,7 @@ final class JsonKvHandler {
         JsonFields fields = JsonFields.parse(request.body(), "key", "value");
         byte[] key = request.checkedKey(fields.utf8("key"));
         request.setSubjects(() -> List.of(Subject.ofKey(key)));
-        byte[] value = fields.utf8("value");
-        if (value.length > request.limits().maxValueBytes()) {
-            throw ErrorAnswers.tooLarge(BodyLimit.ofValue(request.limits()).detail());
-        }
+        byte[] value = request.checkedValue(fields.utf8("value"));
         Command put = new Command.Put(key, value, CONTENT_TYPE, Condition.ALWAYS, Lifetimes.of(request));
         return writes.write(request, put)
                 .thenApply(outcome -> Response.json(

@@ -98,7 +98,8 @@ final class ProbeServer implements HttpHandler {
                             Authenticator.openCall(exchange.getSourceAddress().getAddress()),
                             (waiting, ended) -> {
                                 throw new IllegalStateException("no probe waits");
-                            }));
+                            },
+                            null));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -11,16 +11,13 @@ import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.TokenJson;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 public final class TokenHandler {
     public static final String PATH = "/v1/auth/tokens";
 
-    private final KeyValueService keys;
+    private final ClientWrites writes;
     private final TokenService tokens;
     private final AccountWrites accounts;
     private final Authenticator authenticator;
 
     public TokenHandler(Services services, Authenticator authenticator) {
-        this.keys = services.keys();
+        this.writes = new ClientWrites(services.keys(), services.leases());
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
         this.authenticator = authenticator;
@@ -64,7 +61,7 @@ public final class TokenHandler {
 
     public CompletableFuture<Response> change(Request request) {
         requireOn();
-        String id = id(request);
+        String id = request.keyText();
         if (isUser(id)) {
             throw ErrorAnswers.isUser("its roles say what it allows; etcdctl user grant-role gives it others");
         }
@@ -74,7 +71,7 @@ public final class TokenHandler {
 
     public CompletableFuture<Response> delete(Request request) {
         requireOn();
-        String id = id(request);
+        String id = request.keyText();
         CompletableFuture<?> deleted = isUser(id)
                 ? accounts.change(request, all -> deletion(all, id))
                 : write(request, new Command.DeleteToken(id));
@@ -97,27 +94,20 @@ public final class TokenHandler {
         return new AccountChange.DeleteUser(id);
     }
 
-    private static String id(Request request) {
-        return new String(request.key(), StandardCharsets.UTF_8);
-    }
-
     private CompletableFuture<Outcome> write(Request request, Command command) {
-        Authorization authorization = request.authorization();
-        Write write = new Write(command, authorization.token(), null, null);
-        authorization.require(write);
-        return keys.write(write, request.timeout(), request.executor())
+        return writes.write(request, command, null, null)
                 .thenApply(outcome -> Idempotency.requireDone(outcome, new LinkedHashMap<>()));
     }
 
     public CompletableFuture<Response> get(Request request) {
         requireOn();
-        String id = id(request);
+        String id = request.keyText();
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token token = all.tokens().get(id);
             if (token == null) {
                 throw ErrorAnswers.tokenNotFound();
             }
-            return Response.json(200, Map.of(), json(all, token));
+            return Response.json(json(all, token));
         });
     }
 
@@ -127,7 +117,7 @@ public final class TokenHandler {
             ObjectNode body = Json.object();
             ArrayNode list = body.putArray("tokens");
             all.tokens().values().forEach(token -> list.add(json(all, token)));
-            return Response.json(200, Map.of(), body);
+            return Response.json(body);
         });
     }
 
@@ -142,6 +132,6 @@ public final class TokenHandler {
         Accounts all = tokens.known();
         Token token = all.tokens().get(authorization.caller().token());
         return CompletableFuture.completedFuture(
-                Response.json(200, Map.of(), token == null ? TokenJson.of(authorization) : json(all, token)));
+                Response.json(token == null ? TokenJson.of(authorization) : json(all, token)));
     }
 }

@@ -3,6 +3,7 @@ package io.trivet.server.http.answer;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;
@@ -73,10 +74,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     }
 
     private void begin() {
-        exchange.addExchangeCompleteListener((done, next) -> {
-            Threads.execute(thread, this::close);
-            next.proceed();
-        });
+        RequestEnd.then(exchange, () -> Threads.execute(thread, this::close));
         next();
     }
 

@@ -2,6 +2,7 @@ package io.trivet.server.http.answer;
 
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
+import io.trivet.server.http.connection.RequestEnd;
 import io.undertow.server.HttpServerExchange;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -30,10 +31,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
 
     @Override
     public void start() {
-        exchange.addExchangeCompleteListener((done, next) -> {
-            execute(this::ended);
-            next.proceed();
-        });
+        RequestEnd.then(exchange, () -> execute(this::ended));
         execute(() -> {
             DepartureMonitor.watch(exchange, this::cutOff);
             send();

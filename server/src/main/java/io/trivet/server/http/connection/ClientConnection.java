@@ -122,11 +122,7 @@ public final class ClientConnection {
      * not done in time is told to stop (RFC 9113, 8.1), and Undertow too, after all that has come.
      */
     private void endRequest(int stream) {
-        IoThreads.after(channel.getIoThread(), bodyTimeout, () -> abandonRequest(stream));
-    }
-
-    private void abandonRequest(int stream) {
-        reset(stream, Http2Frame.NO_ERROR);
+        IoThreads.after(channel.getIoThread(), bodyTimeout, () -> reset(stream, Http2Frame.NO_ERROR));
     }
 
     /** Ends a stream for the client, and for Undertow after all that has come of it. */

@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
@@ -48,6 +49,8 @@ final class KeyQueue {
     /** How soon a question is asked again for which the cluster had no leader. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    private static final byte[] SLASH = {'/'};
+
     private final Scheduler scheduler;
     private final ListService lists;
     private final WaitService waits;
@@ -75,13 +78,7 @@ final class KeyQueue {
 
     /** The keys of all who queue for a name. */
     static KeyRange keys(byte[] name) {
-        return KeyRange.ofPrefix(prefix(name));
-    }
-
-    private static byte[] prefix(byte[] name) {
-        byte[] prefix = Arrays.copyOf(name, name.length + 1);
-        prefix[name.length] = '/';
-        return prefix;
+        return KeyRange.ofPrefix(Bytes.concat(name, SLASH));
     }
 
     /**
@@ -111,10 +108,8 @@ final class KeyQueue {
     }
 
     private CompletableFuture<QueueEntry> join(Request request, byte[] name, long lease, byte[] value) {
-        byte[] prefix = prefix(name);
         byte[] id = Long.toHexString(lease).getBytes(StandardCharsets.US_ASCII);
-        byte[] key = Arrays.copyOf(prefix, prefix.length + id.length);
-        System.arraycopy(id, 0, key, prefix.length, id.length);
+        byte[] key = Bytes.concat(name, SLASH, id);
         Lifetime lifetime = new Lifetime.OfLease(lease);
         Command.Transaction join = new Command.Transaction(
                 List.of(new Comparison.Exists(key, false)),

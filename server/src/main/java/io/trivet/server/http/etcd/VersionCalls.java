@@ -3,7 +3,6 @@ package io.trivet.server.http.etcd;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /version}, by which etcd's clients decide what they may ask. */
@@ -19,7 +18,7 @@ public final class VersionCalls {
     private VersionCalls() {}
 
     public static CompletableFuture<Response> version(Request request) {
-        return CompletableFuture.completedFuture(Response.json(
-                200, Map.of(), Json.object().put("etcdserver", VERSION).put("etcdcluster", CLUSTER_VERSION)));
+        return CompletableFuture.completedFuture(
+                Response.json(Json.object().put("etcdserver", VERSION).put("etcdcluster", CLUSTER_VERSION)));
     }
 }

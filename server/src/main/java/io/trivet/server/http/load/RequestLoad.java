@@ -109,7 +109,7 @@ public final class RequestLoad {
 
     /** {@code GET /v1/load}. */
     public CompletableFuture<Response> get(Request ignored) {
-        return CompletableFuture.completedFuture(Response.json(200, Map.of(), json()));
+        return CompletableFuture.completedFuture(Response.json(json()));
     }
 
     /** The clients and the prefixes with the most requests, the clients that are refused most, and the last slow requests. */

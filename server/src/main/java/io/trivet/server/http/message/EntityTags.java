@@ -1,5 +1,6 @@
 package io.trivet.server.http.message;
 
+import com.google.common.primitives.Longs;
 import io.trivet.statemachine.command.Condition;
 import java.util.HashSet;
 import java.util.Set;
@@ -67,8 +68,10 @@ public final class EntityTags {
                 continue;
             }
             hasTags = true;
-            if ((weakToo || member.group(1) == null) && OURS.matcher(tag).matches()) {
-                addRevision(revisions, tag);
+            // A number that is too large for a long matches nothing.
+            Long revision = OURS.matcher(tag).matches() ? Longs.tryParse(tag) : null;
+            if (revision != null && (weakToo || member.group(1) == null)) {
+                revisions.add(revision);
             }
         }
         if (!hasTags || end < header.length()) {
@@ -84,14 +87,5 @@ public final class EntityTags {
         return ErrorAnswers.badRequest(
                 "invalid_header",
                 name + " must be * alone, or entity tags in double quotes: " + name + ": \"" + example + "\"");
-    }
-
-    private static void addRevision(Set<Long> revisions, String digits) {
-        try {
-            revisions.add(Long.parseLong(digits));
-        } catch (NumberFormatException e) {
-            // Larger than any revision, so it matches nothing.
-            return;
-        }
     }
 }

@@ -68,20 +68,12 @@ public final class ErrorAnswers {
     }
 
     public static ProblemException leaseNotFound() {
-        return new ProblemException(noSuchLease());
-    }
-
-    private static Problem noSuchLease() {
-        return new Problem(
+        return exception(
                 404, "lease_not_found", "There is no such lease", "the lease has ended, or there never was one");
     }
 
     public static ProblemException tokenNotFound() {
-        return new ProblemException(noSuchToken());
-    }
-
-    private static Problem noSuchToken() {
-        return new Problem(
+        return exception(
                 404, "token_not_found", "There is no such token", "the token has ended, or there never was one");
     }
 
@@ -161,7 +153,7 @@ public final class ErrorAnswers {
                         "key_exists",
                         "The key exists",
                         which + "would replace a record at its new key; try again");
-            case LEASE_NOT_FOUND -> noSuchLease();
+            case LEASE_NOT_FOUND -> leaseNotFound().problem();
             case LOCK_LOST -> lostLock(412);
             case TOO_MANY_WAITERS ->
                 new Problem(503, "overloaded", "The cluster is overloaded", "too many requests wait for locks");
@@ -188,7 +180,7 @@ public final class ErrorAnswers {
                         410, "compacted", "The revision is compacted", which + "reads a revision that is forgotten");
             case FUTURE_REVISION ->
                 new Problem(400, "future_revision", "The revision does not exist yet", which + "reads the future");
-            case TOKEN_NOT_FOUND -> noSuchToken();
+            case TOKEN_NOT_FOUND -> tokenNotFound().problem();
             case TOO_MANY_TOKENS ->
                 new Problem(
                         409,
@@ -302,7 +294,7 @@ public final class ErrorAnswers {
     }
 
     private static ProblemException exception(int status, String code, String title, String detail) {
-        return new ProblemException(new Problem(status, code, title, detail));
+        return new ProblemException(new Problem(status, code, title, detail), Map.of());
     }
 
     /**

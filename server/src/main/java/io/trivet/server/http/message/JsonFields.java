@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -44,11 +45,7 @@ public final class JsonFields {
 
     /** The text of a field in UTF-8. */
     public byte[] utf8(String name) {
-        byte[] value = values.get(name);
-        if (value == null) {
-            throw new IllegalArgumentException(name);
-        }
-        return value;
+        return Objects.requireNonNull(values.get(name), name);
     }
 
     public String text(String name) {

@@ -9,10 +9,6 @@ public final class ProblemException extends RuntimeException {
     private final transient Map<String, String> headers;
     private final transient ObjectNode fields;
 
-    ProblemException(Problem problem) {
-        this(problem, Map.of());
-    }
-
     /** @param headers of the answer */
     ProblemException(Problem problem, Map<String, String> headers) {
         this(problem, headers, Json.object());

@@ -14,6 +14,7 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,19 +46,9 @@ public final class Request {
      * @param body the whole body; empty for routes without one
      * @param authorization what the sender may do
      * @param departures has a task run if the client leaves before the answer is sent
+     * @param timeout null when the query or the limits give it
      */
     public Request(
-            HttpServerExchange exchange,
-            Parameters parameters,
-            byte[] key,
-            byte[] body,
-            Limits limits,
-            Authorization authorization,
-            BiConsumer<HttpServerExchange, Runnable> departures) {
-        this(exchange, parameters, key, body, limits, authorization, departures, null);
-    }
-
-    private Request(
             HttpServerExchange exchange,
             Parameters parameters,
             byte[] key,
@@ -148,6 +139,11 @@ public final class Request {
         return checkedKey(key);
     }
 
+    /** The same as text, where it is a name or an ID. */
+    public String keyText() {
+        return new String(key(), StandardCharsets.UTF_8);
+    }
+
     /** Checks a key that does not come from the path, and returns it. */
     public byte[] checkedKey(byte[] bytes) {
         if (bytes.length == 0) {
@@ -160,7 +156,7 @@ public final class Request {
     }
 
     /** Checks a value that is not the whole body, and returns it. */
-    byte[] checkedValue(byte[] bytes) {
+    public byte[] checkedValue(byte[] bytes) {
         if (bytes.length > limits.maxValueBytes()) {
             throw ErrorAnswers.tooLarge("a value has at most " + limits.maxValueBytes() + " bytes");
         }

@@ -17,7 +17,6 @@ import java.math.MathContext;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -125,7 +124,7 @@ public final class MonitorHandler {
 
     private CompletableFuture<Response> answer(Supplier<ObjectNode> body) {
         try {
-            return CompletableFuture.supplyAsync(() -> Response.json(200, Map.of(), body.get()), executor);
+            return CompletableFuture.supplyAsync(() -> Response.json(body.get()), executor);
         } catch (RejectedExecutionException e) {
             throw ErrorAnswers.overloaded("too many requests for the history and the load are under way");
         }

@@ -6,7 +6,6 @@ import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -98,7 +97,7 @@ public final class PageHandler {
     }
 
     public static CompletableFuture<Response> file(Request request) {
-        return answer(new String(request.key(), StandardCharsets.UTF_8));
+        return answer(request.keyText());
     }
 
     private static CompletableFuture<Response> answer(String file) {

@@ -17,7 +17,6 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.service.ClusterService;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ public final class ClusterHandler {
     }
 
     public CompletableFuture<Response> status(Request request) {
-        return cluster.status().thenApply(status -> Response.json(200, Map.of(), body(status)));
+        return cluster.status().thenApply(status -> Response.json(body(status)));
     }
 
     private ObjectNode body(ClusterStatus status) {
@@ -119,7 +118,7 @@ public final class ClusterHandler {
     }
 
     public CompletableFuture<Response> changeMember(Request request) {
-        String id = new String(request.key(), StandardCharsets.UTF_8);
+        String id = request.keyText();
         JsonObject wanted = JsonObject.parse(request.body());
         wanted.requireOnly(Set.of(OBSERVER));
         if (!wanted.has(OBSERVER)) {
@@ -127,12 +126,11 @@ public final class ClusterHandler {
         }
         boolean observes = wanted.flag(OBSERVER);
         return cluster.observe(id, observes, request.timeout())
-                .thenApply(done ->
-                        Response.json(200, Map.of(), Json.object().put("id", id).put(OBSERVER, observes)));
+                .thenApply(done -> Response.json(Json.object().put("id", id).put(OBSERVER, observes)));
     }
 
     public CompletableFuture<Response> removeMember(Request request) {
-        String id = new String(request.key(), StandardCharsets.UTF_8);
+        String id = request.keyText();
         return cluster.removeMember(id, request.timeout()).thenApply(done -> Response.empty(204, Map.of()));
     }
 
@@ -140,6 +138,6 @@ public final class ClusterHandler {
         String to = JsonFields.parse(request.body(), "to").text("to");
         request.setSubjects(() -> List.of(Subject.ofMember(to)));
         return cluster.transferLeadership(to, request.timeout())
-                .thenApply(done -> Response.json(200, Map.of(), Json.object().put("leader", to)));
+                .thenApply(done -> Response.json(Json.object().put("leader", to)));
     }
 }

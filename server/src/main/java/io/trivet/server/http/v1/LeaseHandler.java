@@ -63,7 +63,7 @@ public final class LeaseHandler {
 
     /** {@code POST /v1/leases/{id}/keepalive}. */
     public CompletableFuture<Response> keepAlive(Request request) {
-        String path = new String(request.key(), StandardCharsets.UTF_8);
+        String path = request.keyText();
         if (!path.endsWith(KEEPALIVE)) {
             throw ErrorAnswers.noSuchRoute(PATH + "/" + path);
         }
@@ -82,7 +82,7 @@ public final class LeaseHandler {
     }
 
     private static long id(Request request) {
-        return Lifetimes.leaseId(new String(request.key(), StandardCharsets.UTF_8));
+        return Lifetimes.leaseId(request.keyText());
     }
 
     private CompletableFuture<Response> write(

@@ -92,13 +92,11 @@ public final class ListHandler {
                     Math.max(options.minRevision(), list.revision()),
                     list.revision(),
                     options.timeout());
+            // The range begins with a key that the list has.
+            request.authorization().require(Access.READ, range, "the keys of the cursor");
         } else {
             list = list(parameters, options.revision(), pageLimit);
-        }
-        if (cursor == null) {
             request.authorization().require(Access.READ, list.range());
-        } else { // which begins with a key that the list has
-            request.authorization().require(Access.READ, list.range(), "the keys of the cursor");
         }
         ListRequest asked = lines ? list.withMaxBytes(Body.Parts.BYTES) : list;
         CompletableFuture<KvList> page = lists.list(asked, options, request.executor());
@@ -200,9 +198,13 @@ public final class ListHandler {
     }
 
     private static String cursor(ListRequest list, KeyRange rest, long revision, Consistency consistency) {
-        ListRequest next = new ListRequest(
-                rest, revision, list.reverse(), list.detail(), list.folding(), list.limit(), list.maxBytes());
-        return new ListCursor(next, consistency).encode();
+        return new ListCursor(at(list, rest, revision), consistency).encode();
+    }
+
+    /** The same list of another range and revision. */
+    private static ListRequest at(ListRequest list, KeyRange range, long revision) {
+        return new ListRequest(
+                range, revision, list.reverse(), list.detail(), list.folding(), list.limit(), list.maxBytes());
     }
 
     private Response answer(ListRequest list, KvList read) {
@@ -258,14 +260,7 @@ public final class ListHandler {
         Map<String, String> headers = headers(first);
         headers.put("X-Accel-Buffering", "no"); // nginx would hold the lines back
         ListResult.Page page = first.page();
-        ListRequest pinned = new ListRequest(
-                list.range(),
-                page.revision(),
-                list.reverse(),
-                list.detail(),
-                list.folding(),
-                list.limit(),
-                list.maxBytes());
+        ListRequest pinned = at(list, list.range(), page.revision());
         Lines lines = new Lines(pinned, first.consistency(), limit);
         if (page.rest() == null || page.entries().size() == limit) {
             return new Response(200, headers, LINES, lines.of(page));

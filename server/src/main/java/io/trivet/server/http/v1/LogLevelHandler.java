@@ -13,7 +13,6 @@ import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogLevels.LoggerLevel;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,7 +33,7 @@ public final class LogLevelHandler {
         ObjectNode body = Json.object().put("node", nodeId);
         ArrayNode loggers = body.putArray("loggers");
         levels.all().forEach(level -> add(loggers.addObject(), level));
-        return CompletableFuture.completedFuture(Response.json(200, Map.of(), body));
+        return CompletableFuture.completedFuture(Response.json(body));
     }
 
     private static void add(ObjectNode node, LoggerLevel level) {

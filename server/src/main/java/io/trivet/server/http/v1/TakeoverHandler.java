@@ -11,7 +11,6 @@ import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Member;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +28,7 @@ public final class TakeoverHandler {
     public CompletableFuture<Response> plan(Request request) {
         request.expectToLast();
         return cluster.planTakeover(request.authorization().token())
-                .thenApply(planned -> Response.json(200, Map.of(), planned(planned)));
+                .thenApply(planned -> Response.json(planned(planned)));
     }
 
     public CompletableFuture<Response> takeOver(Request request) {
@@ -39,7 +38,7 @@ public final class TakeoverHandler {
         request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
         request.expectToLast();
         return cluster.takeOver(lost, request.authorization().token())
-                .thenApply(decided -> Response.json(200, Map.of(), decided(decided)));
+                .thenApply(decided -> Response.json(decided(decided)));
     }
 
     /** @param formation has come from a takeover */

@@ -1,5 +1,6 @@
 package io.trivet.server.http.v1;
 
+import com.google.common.primitives.Bytes;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.WatchFormat;
@@ -7,7 +8,6 @@ import io.trivet.server.service.watch.ChangeSet;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.Watch.Message;
 import io.trivet.statemachine.changes.KeyChange;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -128,11 +128,6 @@ final class WatchMessages {
     }
 
     private static byte[] joined(byte[] one, byte[] other) {
-        if (one.length == 0) {
-            return other;
-        }
-        byte[] both = Arrays.copyOf(one, one.length + other.length);
-        System.arraycopy(other, 0, both, one.length, other.length);
-        return both;
+        return one.length == 0 ? other : Bytes.concat(one, other);
     }
 }

@@ -1,16 +1,14 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.google.common.base.CaseFormat;
 import io.micrometer.core.instrument.Counter;
 import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.metrics.Metrics;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Counts the calls of etcd's API by method and code, with the names and labels that etcd has. Those of the gateway count too. Thread-safe. */
@@ -75,11 +73,7 @@ public final class CallMetrics {
 
     /** As Go writes a code, such as {@code OutOfRange}. */
     private static String label(GrpcStatus.Code code) {
-        return code == GrpcStatus.Code.OK
-                ? OK
-                : Arrays.stream(code.name().split("_", -1))
-                        .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
-                        .collect(Collectors.joining());
+        return code == GrpcStatus.Code.OK ? OK : CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, code.name());
     }
 
     private final class Method {

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.trivet.server.http.message.Json;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.util.StatusCodes;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Locale;
 
 /** Messages as etcd's gateway writes them: each is a line of JSON. The client's messages come whole: as its body, or over a WebSocket. */
 final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
@@ -48,12 +48,6 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
                                 .put("grpc_code", code.number())
                                 .put("http_code", code.httpStatus())
                                 .put("message", status.text())
-                                .put("http_status", reason(code))));
-    }
-
-    /** The name of the HTTP status. */
-    private static String reason(GrpcStatus.Code code) {
-        String reason = io.undertow.util.StatusCodes.getReason(code.httpStatus());
-        return reason.isEmpty() ? code.name().toLowerCase(Locale.ROOT) : reason;
+                                .put("http_status", StatusCodes.getReason(code.httpStatus()))));
     }
 }

@@ -14,7 +14,6 @@ public record GrpcStatus(Code code, String text) {
         UNKNOWN(2, 500),
         INVALID_ARGUMENT(3, 400),
         NOT_FOUND(5, 404),
-        ALREADY_EXISTS(6, 409),
         PERMISSION_DENIED(7, 403),
         RESOURCE_EXHAUSTED(8, 429),
         FAILED_PRECONDITION(9, 400),
