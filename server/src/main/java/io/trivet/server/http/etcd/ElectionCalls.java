@@ -74,7 +74,7 @@ final class ElectionCalls {
         QueueEntry entry = entry(request, asked.hasLeader(), asked.getLeader());
         return queue.change(request, entry, KeyValues.value(request, asked.getValue()))
                 .thenApply(change -> {
-                    if (!change.isDone()) {
+                    if (!change.succeeded()) {
                         throw EtcdErrors.NOT_ELECTED.exception();
                     }
                     return ProclaimResponse.newBuilder()

@@ -188,32 +188,22 @@ final class KeyQueue {
         return ReadOptions.linearizable(request.limits().maxTimeout());
     }
 
-    /**
-     * What became of a change at a place.
-     *
-     * @param isDone false when the place was lost before
-     */
-    record EntryChange(boolean isDone, long revision) {}
-
-    /** Writes another value at a place. */
-    CompletableFuture<EntryChange> change(Request request, QueueEntry entry, byte[] value) {
+    /** Writes another value at a place. It does not succeed if the place was lost before. */
+    CompletableFuture<Outcome.Transacted> change(Request request, QueueEntry entry, byte[] value) {
         Lifetime lifetime = new Lifetime.OfLease(entry.lease());
         return ifHeld(request, entry, new Operation.Put(entry.key(), value, KvCalls.CONTENT_TYPE, lifetime));
     }
 
     /** Gives a place up. */
-    CompletableFuture<EntryChange> leave(Request request, QueueEntry entry) {
+    CompletableFuture<Outcome.Transacted> leave(Request request, QueueEntry entry) {
         return ifHeld(request, entry, new Operation.Delete(entry.key()));
     }
 
-    private CompletableFuture<EntryChange> ifHeld(Request request, QueueEntry entry, Operation operation) {
+    private CompletableFuture<Outcome.Transacted> ifHeld(Request request, QueueEntry entry, Operation operation) {
         Comparison held =
                 new Comparison.NumberIs(entry.key(), Field.CREATE_REVISION, Relation.EQUAL, entry.createRevision());
         Command.Transaction transaction = new Command.Transaction(List.of(held), List.of(operation), List.of());
-        return writes.write(request, transaction).thenApply(outcome -> {
-            Outcome.Transacted done = (Outcome.Transacted) outcome;
-            return new EntryChange(done.succeeded(), done.revision());
-        });
+        return writes.write(request, transaction).thenApply(Outcome.Transacted.class::cast);
     }
 
     /** The first in a queue, if there is one. */

@@ -16,7 +16,6 @@ import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.statemachine.command.Permission.Access;
-import io.undertow.server.HttpServerExchange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +23,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Collects the methods of etcd's API, each at its address over gRPC and at those of the JSON gateway. */
 public final class EtcdMethods {
@@ -36,16 +33,10 @@ public final class EtcdMethods {
     /** How much longer a message may be as JSON. */
     private static final int GATEWAY_FACTOR = 2;
 
-    /** Answers one message with another. Runs on an I/O thread and must not block. */
+    /** Answers one message with another, or with a whole {@link Response}. Runs on an I/O thread and must not block. */
     @FunctionalInterface
-    public interface Call<Q extends Message, A extends Message> {
+    public interface Call<Q extends Message, A> {
         CompletableFuture<A> answer(Request request, Q message);
-    }
-
-    /** The same for a call that makes the whole answer itself. */
-    @FunctionalInterface
-    public interface Exchange<Q extends Message> {
-        CompletableFuture<Response> answer(Request request, Q message);
     }
 
     /**
@@ -100,13 +91,14 @@ public final class EtcdMethods {
      * @param overGrpc answers a message over gRPC
      * @param inJson the same where the API is spoken as JSON
      */
-    public <Q extends Message> void add(Signature signature, Q prototype, Exchange<Q> overGrpc, Exchange<Q> inJson) {
+    public <Q extends Message> void add(
+            Signature signature, Q prototype, Call<Q, Response> overGrpc, Call<Q, Response> inJson) {
         addGateway(signature, request -> inJson.answer(request, GatewayJson.message(request.body(), prototype)));
         addGrpc(signature, prototype, overGrpc);
     }
 
     /** Adds one that is spoken over gRPC alone. */
-    public <Q extends Message> void addGrpc(Signature signature, Q prototype, Exchange<Q> overGrpc) {
+    public <Q extends Message> void addGrpc(Signature signature, Q prototype, Call<Q, Response> overGrpc) {
         int maxBytes = signature.maxBytes();
         addGrpc(signature, maxBytes + GrpcMessages.HEADER_BYTES, request -> {
             Q message = GrpcMessages.decode(request.body(), prototype, request.header("grpc-encoding"), maxBytes);
@@ -164,53 +156,23 @@ public final class EtcdMethods {
             Signature signature, Q prototype, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
         StreamFormat<Q> lines = new GatewayStreamFormat<>(prototype); // has no state
         int maxBytes = GATEWAY_FACTOR * signature.maxBytes();
-        addGateway(
-                signature,
-                request -> stream(
-                        signature,
-                        request,
-                        200,
-                        Json.MEDIA_TYPE,
-                        exchange -> MessageStream.start(
-                                exchange,
-                                request.body(),
-                                lines,
-                                streams,
-                                bodies,
-                                stream -> call.apply(request, stream))));
+        MessageStream.Starter<Q> starter = new MessageStream.Starter<>(streams, bodies, call);
+        addGateway(signature, request -> allowed(signature, request, starter.inJson(request, lines)));
         addWebSocket(
-                signature,
-                request -> stream(
-                        signature,
-                        request,
-                        101,
-                        null,
-                        exchange -> MessageStream.startWebSocket(
-                                exchange, maxBytes, lines, streams, bodies, stream -> call.apply(request, stream))));
+                signature, request -> allowed(signature, request, starter.overWebSocket(request, lines, maxBytes)));
         addGrpc(signature, 0, request -> {
             if (request.isLeaderless()) { // a watch would stay here, and hear nothing
                 throw EtcdErrors.NO_LEADER.exception();
             }
             StreamFormat<Q> format =
                     new GrpcStreamFormat<>(prototype, request.header("grpc-encoding"), signature.maxBytes());
-            return stream(
-                    signature,
-                    request,
-                    200,
-                    GrpcMessages.MEDIA_TYPE,
-                    exchange -> MessageStream.start(
-                            exchange, null, format, streams, bodies, stream -> call.apply(request, stream)));
+            return allowed(signature, request, starter.overGrpc(request, format));
         });
     }
 
-    private static CompletableFuture<Response> stream(
-            Signature signature,
-            Request request,
-            int status,
-            @Nullable String mediaType,
-            Consumer<HttpServerExchange> start) {
+    private static CompletableFuture<Response> allowed(Signature signature, Request request, Response stream) {
         request.authorization().requireSome(signature.isWrite() ? Access.WRITE_ONLY : Access.READ);
-        return CompletableFuture.completedFuture(new Response(status, Map.of(), mediaType, new Body.Pushed(start)));
+        return CompletableFuture.completedFuture(stream);
     }
 
     private void addGrpc(Signature signature, int maxBody, Endpoint endpoint) {

@@ -41,13 +41,12 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
             exchange.setStatusCode(code.httpStatus());
             EtcdErrors.holdInJson(exchange, status);
         }
-        return Json.line(Json.object()
-                .<ObjectNode>set(
-                        "error",
-                        Json.object()
-                                .put("grpc_code", code.number())
-                                .put("http_code", code.httpStatus())
-                                .put("message", status.text())
-                                .put("http_status", StatusCodes.getReason(code.httpStatus()))));
+        ObjectNode line = Json.object();
+        line.putObject("error")
+                .put("grpc_code", code.number())
+                .put("http_code", code.httpStatus())
+                .put("message", status.text())
+                .put("http_status", StatusCodes.getReason(code.httpStatus()));
+        return Json.line(line);
     }
 }

@@ -8,8 +8,12 @@ import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.connection.UnfinishedMessage;
+import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.ProblemException;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.http.message.Response;
 import io.trivet.server.http.websocket.WebSocketSender;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
@@ -17,6 +21,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,61 +56,61 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
 
     private MessageStream(
             HttpServerExchange exchange,
+            Request request,
             StreamFormat<Q> format,
-            BodyLimits bodies,
-            Function<MessageStream<Q>, Sender> sender,
-            Function<MessageStream<Q>, StreamedCall<Q>> call) {
+            Starter<Q> starter,
+            Function<MessageStream<Q>, Sender> sender) {
         this.exchange = exchange;
         this.format = format;
-        this.unfinished = new UnfinishedMessage(bodies, exchange.getIoThread(), this::refuse);
+        this.unfinished = new UnfinishedMessage(starter.bodies(), exchange.getIoThread(), this::refuse);
         this.sender = sender.apply(this);
-        this.call = call.apply(this);
+        this.call = starter.call().apply(request, this);
     }
 
     /**
-     * Begins a call. Any thread.
+     * Makes the responses with which the calls of a method begin.
      *
-     * @param body all that the client sends; null where it is read as it comes
-     * @param call makes it; may use the stream later
+     * @param call makes one; may use the stream later
      */
-    public static <Q extends Message> void start(
-            HttpServerExchange exchange,
-            byte @Nullable [] body,
-            StreamFormat<Q> format,
-            AnswerLimits limits,
-            BodyLimits bodies,
-            Function<MessageStream<Q>, StreamedCall<Q>> call) {
-        MessageStream<Q> stream = new MessageStream<>(
-                exchange, format, bodies, source -> new MessageSender(exchange, limits, source), call);
-        if (body == null) {
-            StreamSourceChannel source = exchange.getRequestChannel();
-            stream.start();
-            stream.execute(() -> stream.listen(source));
-        } else {
-            stream.start();
-            stream.execute(() -> stream.receiveAll(body));
+    record Starter<Q extends Message>(
+            AnswerLimits limits, BodyLimits bodies, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
+
+        /** What the client sends is read as it comes. */
+        Response overGrpc(Request request, StreamFormat<Q> format) {
+            return response(200, GrpcMessages.MEDIA_TYPE, exchange -> {
+                MessageStream<Q> stream = inBody(exchange, request, format);
+                StreamSourceChannel source = exchange.getRequestChannel();
+                stream.start();
+                stream.execute(() -> stream.listen(source));
+            });
         }
-    }
 
-    /**
-     * Begins a call over a WebSocket. Any thread.
-     *
-     * @param maxBytes how long a message of the client may be
-     */
-    static <Q extends Message> void startWebSocket(
-            HttpServerExchange exchange,
-            int maxBytes,
-            StreamFormat<Q> format,
-            AnswerLimits limits,
-            BodyLimits bodies,
-            Function<MessageStream<Q>, StreamedCall<Q>> call) {
-        new MessageStream<>(
-                        exchange,
-                        format,
-                        bodies,
-                        stream -> new WebSocketSender(exchange, limits, bodies, stream, maxBytes, stream::receive),
-                        call)
-                .start();
+        /** The request's body is all that the client sends. */
+        Response inJson(Request request, StreamFormat<Q> format) {
+            return response(200, Json.MEDIA_TYPE, exchange -> {
+                MessageStream<Q> stream = inBody(exchange, request, format);
+                stream.start();
+                stream.execute(() -> stream.receiveAll(request.body()));
+            });
+        }
+
+        /** @param maxBytes how long a message of the client may be */
+        Response overWebSocket(Request request, StreamFormat<Q> format, int maxBytes) {
+            return response(101, null, exchange -> {
+                Function<MessageStream<Q>, Sender> sender =
+                        stream -> new WebSocketSender(exchange, limits, bodies, stream, maxBytes, stream::receive);
+                new MessageStream<>(exchange, request, format, this, sender).start();
+            });
+        }
+
+        private MessageStream<Q> inBody(HttpServerExchange exchange, Request request, StreamFormat<Q> format) {
+            return new MessageStream<>(
+                    exchange, request, format, this, stream -> new MessageSender(exchange, limits, stream));
+        }
+
+        private static Response response(int status, @Nullable String mediaType, Consumer<HttpServerExchange> start) {
+            return new Response(status, Map.of(), mediaType, new Body.Pushed(start));
+        }
     }
 
     private void start() {
