@@ -303,17 +303,17 @@ public final class ErrorAnswers {
      * @param write whether the request would have changed data; the answer then says whether it was applied
      */
     public static Response response(Throwable failure, boolean write) {
-        Throwable cause = Threads.unwrap(failure);
+        Problem problem = of(failure);
         Map<String, String> headers = new LinkedHashMap<>();
-        Problem problem = problem(cause, headers);
+        ObjectNode body = json(problem);
+        if (Threads.unwrap(failure) instanceof ProblemException e) {
+            headers.putAll(e.headers());
+            body.setAll(e.fields());
+        }
         if (problem.status() == 503 || problem.status() == 429) {
             headers.put("Retry-After", RETRY_AFTER_SECONDS);
         } else if (problem.status() == 401) {
             headers.put("WWW-Authenticate", "Bearer");
-        }
-        ObjectNode body = json(problem);
-        if (cause instanceof ProblemException e) {
-            body.setAll(e.fields());
         }
         if (write) {
             body.put("outcome", problem.status() == 504 || problem.status() == 500 ? "unknown" : "not_applied");
@@ -323,7 +323,14 @@ public final class ErrorAnswers {
 
     /** What a failure is to clients. */
     public static Problem of(Throwable failure) {
-        return problem(Threads.unwrap(failure), new LinkedHashMap<>());
+        Throwable cause = Threads.unwrap(failure);
+        if (cause instanceof ProblemException e) {
+            return e.problem();
+        } else if (cause instanceof FailureException e) {
+            return problem(e.failure());
+        }
+        LOG.error("a request failed unexpectedly", cause);
+        return new Problem(500, "internal_error", "The node failed", "the node failed; its log says more");
     }
 
     /** A failure after the answer has begun, as one of its lines. */
@@ -338,17 +345,6 @@ public final class ErrorAnswers {
                 .put("status", problem.status())
                 .put("detail", problem.detail())
                 .put("code", problem.code());
-    }
-
-    private static Problem problem(Throwable cause, Map<String, String> headers) {
-        if (cause instanceof ProblemException e) {
-            headers.putAll(e.headers());
-            return e.problem();
-        } else if (cause instanceof FailureException e) {
-            return problem(e.failure());
-        }
-        LOG.error("a request failed unexpectedly", cause);
-        return new Problem(500, "internal_error", "The node failed", "the node failed; its log says more");
     }
 
     private static Problem problem(Failure failure) {
