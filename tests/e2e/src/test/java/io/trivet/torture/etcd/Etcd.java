@@ -77,6 +77,14 @@ record Etcd(URI address, Process process, ProcessBuilder launch) implements Auto
         return run(address, command).checked().output();
     }
 
+    /** Repeats a command until it succeeds. etcd times out after 7 s, and on a busy machine a large deletion takes longer. */
+    static void repeat(URI address, String... command) {
+        Poll.until(
+                "etcdctl " + command[0],
+                Clusters.PATIENCE,
+                () -> run(address, command).exitCode() == 0);
+    }
+
     private static Tool run(URI address, String... command) {
         return Tool.run(Clusters.PATIENCE, Map.of("ETCDCTL_API", "3"), command(address.toString(), command));
     }

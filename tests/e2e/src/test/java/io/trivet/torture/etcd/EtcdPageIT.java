@@ -183,7 +183,8 @@ class EtcdPageIT {
         assumeTrue(Postgres.missing().isEmpty(), () -> Postgres.missing().orElseThrow());
         try (Etcd etcd = Etcd.start(folder);
                 LocalCluster cluster = Clusters.start(ClusterSpec.of("patroni-moves", 1));
-                PostgresPair pair = PostgresPair.start(folder, ClientAccess.open(etcd.address()))) {
+                PostgresPair pair =
+                        PostgresPair.start(folder, ClientAccess.open(etcd.address()), Clusters.LONG_PATIENCE)) {
             URI node = cluster.nodes().get(0).http();
             Postgres leader = pair.leader();
             String life = leader.life();

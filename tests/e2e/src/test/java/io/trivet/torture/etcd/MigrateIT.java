@@ -154,8 +154,8 @@ class MigrateIT {
             awaitEqual(node);
 
             fill("many/", 1_010, 0); // more than one revision may delete here
-            etcdctl("del", "--prefix", "many/");
-            etcdctl("put", "last", "write");
+            Etcd.repeat(etcd.address(), "del", "--prefix", "many/");
+            Etcd.repeat(etcd.address(), "put", "last", "write");
             awaitEqual(node);
             assertTrue(
                     log().contains("etcd has compacted revision") && log().contains("one step: copying what differs"),

@@ -37,6 +37,7 @@ final class Postgres {
     private final Path folder;
     private final int port;
     private final URI api;
+    private final Duration ttl;
     private Optional<Process> patroni = Optional.empty();
 
     /**
@@ -45,8 +46,10 @@ final class Postgres {
      * @param name unique in its cluster
      * @param folder where it keeps its files
      * @param ports for PostgreSQL and for Patroni
+     * @param ttl of the leader's lock
      */
-    Postgres(String name, Path folder, List<Integer> ports) {
+    Postgres(String name, Path folder, List<Integer> ports, Duration ttl) {
+        this.ttl = ttl;
         this.name = name;
         this.folder = folder;
         this.port = ports.get(0);
@@ -65,7 +68,7 @@ final class Postgres {
                 restapi: {listen: "%2$s", connect_address: "%2$s"}
                 etcd3: %3$s
                 bootstrap:
-                  dcs: {ttl: 30, loop_wait: 1, retry_timeout: 10, postgresql: {use_pg_rewind: true}}
+                  dcs: {ttl: %8$d, loop_wait: 1, retry_timeout: 10, postgresql: {use_pg_rewind: true}}
                   initdb: [encoding: UTF8, locale: C.UTF-8]
                   pg_hba: [local all all trust, host all all 127.0.0.1/32 trust, host replication all 127.0.0.1/32 trust]
                 postgresql:
@@ -85,7 +88,8 @@ final class Postgres {
                         port,
                         file(".data"),
                         programs().orElseThrow(),
-                        folder));
+                        folder,
+                        ttl.toSeconds()));
     }
 
     /** Why this machine cannot run one; empty when it can. */

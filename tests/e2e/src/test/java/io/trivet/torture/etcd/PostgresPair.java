@@ -5,6 +5,7 @@ import io.trivet.testing.Poll;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,10 +27,16 @@ final class PostgresPair implements AutoCloseable {
      * @param leaders where Patroni keeps who leads
      */
     static PostgresPair start(Path folder, ClientAccess leaders) throws IOException {
+        return start(folder, leaders, Duration.ofSeconds(30));
+    }
+
+    /** @param ttl of the leader's lock */
+    static PostgresPair start(Path folder, ClientAccess leaders, Duration ttl) throws IOException {
         Postgres.handOver(folder);
         List<Integer> ports = FreePorts.some(4);
         PostgresPair pair = new PostgresPair(List.of(
-                new Postgres("db1", folder, ports.subList(0, 2)), new Postgres("db2", folder, ports.subList(2, 4))));
+                new Postgres("db1", folder, ports.subList(0, 2), ttl),
+                new Postgres("db2", folder, ports.subList(2, 4), ttl)));
         try {
             for (Postgres server : pair.servers) {
                 server.configure(leaders);
