@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -194,9 +195,10 @@ class EtcdLongRangeTest {
         }
     }
 
+    /** The last call is read at once: the node may reset any that has stalled for 2 s. */
     @Test
     @Tag("release:nodes")
-    void when_hundredsOfClientsReadNothing_then_othersGetTheirAnswers_andSoDoTheyOnceTheyRead() throws Exception {
+    void when_hundredsOfCallsAreNotRead_then_othersGetTheirAnswers_alsoOnTheSameConnection() throws Exception {
         try (RawGrpc quiet = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {
             int last = begin(quiet, RawGrpc.RANGE, ALL);
@@ -205,9 +207,11 @@ class EtcdLongRangeTest {
                 last = begin(quiet, RawGrpc.RANGE, ALL);
             }
             quiet.awaitBeginning(1);
-            requireAll(
-                    'a', other.call(RawGrpc.RANGE, ALL, RangeResponse.parser()).getKvsList());
+            FutureTask<RangeResponse> ofOther =
+                    new FutureTask<>(() -> other.call(RawGrpc.RANGE, ALL, RangeResponse.parser()));
+            new Thread(ofOther).start();
             requireAll('a', quiet.next(last).as(RangeResponse.parser()).getKvsList());
+            requireAll('a', ofOther.get().getKvsList());
         }
     }
 }
