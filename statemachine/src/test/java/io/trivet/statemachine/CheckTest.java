@@ -15,6 +15,7 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.disk.UncachedStream;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,9 @@ class CheckTest {
 
     @Test
     void when_aDigestIsComputed_then_theBlockCacheStaysAsItIs() {
-        try (Store store = open("store")) {
+        // One flush: after several, a compaction would run beside the digest, and use the cache.
+        StoreOptions largeBuffer = new StoreOptions(1 << 20, 64 << 10, 16 << 20);
+        try (Store store = Store.open(folder.resolve("store"), "test", largeBuffer)) {
             for (int index = 1; index <= 500; index++) {
                 store.apply(List.of(entry(index, put("key/" + index, "x".repeat(500)))));
             }
