@@ -27,7 +27,7 @@ launch() {
   # shellcheck disable=SC2086  # the options are words
   exec "$java" \
     -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    $collector $options -Dtrivet.root="$root" -cp "$root/$module/target/classes:$root/$module/target/lib/*" "$main_class" "$@"
+    -Dtrivet.root="$root" $collector $options -cp "$root/$module/target/classes:$root/$module/target/lib/*" "$main_class" "$@"
 }
 
 needs_build() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A {@code kube-apiserver} on loopback. Its client is curl, which has no warm-up that would favour later turns. */
 public final class ApiServer implements AutoCloseable {
@@ -27,14 +28,12 @@ public final class ApiServer implements AutoCloseable {
     private final Path directory;
 
     /** Starts it in a new directory below {@code parent}; does not wait until it serves. */
-    public ApiServer(Path parent, List<URI> store) throws IOException {
+    public ApiServer(Path parent, List<URI> store, @Nullable KubeadmCertificates tls) throws IOException {
         directory = Files.createTempDirectory(parent, COMMAND).toAbsolutePath();
         String key = directory.resolve("accounts.key").toString();
         Tool.project(LIMIT, "openssl", "genrsa", "-out", key).checked();
         Path users = Files.writeString(directory.resolve("users.csv"), token + ",bench,bench,system:masters\n");
-        process.start(
-                COMMAND,
-                List.of(
+        List<String> command = new ArrayList<>(List.of(
                         COMMAND,
                         store.stream().map(URI::toString).collect(Collectors.joining(",", "--etcd-servers=", "")),
                         "--advertise-address=127.0.0.1",
@@ -45,8 +44,11 @@ public final class ApiServer implements AutoCloseable {
                         "--service-account-issuer=bench",
                         "--service-account-key-file=" + key,
                         "--service-account-signing-key-file=" + key,
-                        "--token-auth-file=" + users),
-                directory.resolve("log"));
+                        "--token-auth-file=" + users));
+        if (tls != null) {
+            command.addAll(tls.apiServerOptions());
+        }
+        process.start(COMMAND, command, directory.resolve("log"));
     }
 
     /** Waits until it serves, and reaches its store. */

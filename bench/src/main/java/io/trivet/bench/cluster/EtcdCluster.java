@@ -39,12 +39,14 @@ public final class EtcdCluster implements FailingCluster {
     private final HttpClient http = KvClient.httpClient(Runnable::run);
     private final List<NodeAddress> members;
     private final @Nullable Namespaces namespaces;
+    private final @Nullable KubeadmCertificates tls;
     private final ProcessGroup processes = new ProcessGroup("etcd");
 
-    private EtcdCluster(Path folder, List<NodeAddress> members, @Nullable Namespaces namespaces) {
+    private EtcdCluster(Path folder, List<NodeAddress> members, @Nullable Namespaces namespaces, @Nullable KubeadmCertificates tls) {
         this.folder = folder;
         this.members = members;
         this.namespaces = namespaces;
+        this.tls = tls;
     }
 
     /** Whether etcd is installed on this machine. */
@@ -61,7 +63,12 @@ public final class EtcdCluster implements FailingCluster {
 
     /** Creates an empty directory below {@code parent} for members on free loopback ports; starts nothing. */
     public static EtcdCluster layOut(Path parent, String name, int members) {
-        return new EtcdCluster(ProcessGroup.emptyDirectory(parent, name), NodeAddress.onLoopback(members), null);
+        return layOut(parent, name, members, null);
+    }
+
+    /** The same for members that require these certificates of clients and of each other. */
+    public static EtcdCluster layOut(Path parent, String name, int members, @Nullable KubeadmCertificates tls) {
+        return new EtcdCluster(ProcessGroup.emptyDirectory(parent, name), NodeAddress.onLoopback(members), null, tls);
     }
 
     /** Starts three members, each in a network namespace if the machine permits it. {@link #isolate} needs that. */
@@ -69,7 +76,7 @@ public final class EtcdCluster implements FailingCluster {
         Path folder = ProcessGroup.emptyDirectory(parent, "etcd");
         Namespaces namespaces = Own.NETWORK.missing().isEmpty() ? Namespaces.create(3) : null;
         List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(3) : namespaces.members();
-        EtcdCluster cluster = new EtcdCluster(folder, members, namespaces);
+        EtcdCluster cluster = new EtcdCluster(folder, members, namespaces, null);
         cluster.startAll();
         return cluster;
     }
@@ -96,6 +103,9 @@ public final class EtcdCluster implements FailingCluster {
         command.addAll(List.of("--listen-peer-urls", peer(member), "--initial-advertise-peer-urls", peer(member)));
         command.addAll(List.of("--initial-cluster", initialCluster(), "--initial-cluster-token", TOKEN));
         command.addAll(List.of("--initial-cluster-state", "new", "--quota-backend-bytes", QUOTA_BYTES));
+        if (tls != null) {
+            command.addAll(tls.etcdOptions());
+        }
         processes.start(member.id(), command, folder.resolve(member.id() + ".log"));
     }
 
@@ -201,11 +211,15 @@ public final class EtcdCluster implements FailingCluster {
         return folder.resolve(member.id() + ".etcd");
     }
 
-    private static String client(NodeAddress member) {
-        return member.http().toString();
+    private String client(NodeAddress member) {
+        return scheme() + member.http().getAuthority();
     }
 
-    private static String peer(NodeAddress member) {
-        return "http://" + member.raft();
+    private String peer(NodeAddress member) {
+        return scheme() + member.raft();
+    }
+
+    private String scheme() {
+        return tls == null ? "http://" : "https://";
     }
 }

@@ -1,120 +1,131 @@
 package io.trivet.bench.measure;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.cluster.ApiServer;
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.cluster.KubeadmCertificates;
+import io.trivet.bench.load.measure.Settling;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.measure.Usage;
 import io.trivet.bench.load.system.EtcdTarget;
-import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
-import io.trivet.torture.cluster.Signal;
+import io.trivet.bench.measure.ControlPlane.Turn;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.options.CommandLines;
+import io.trivet.torture.options.ToolCommand;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Measures a real API server of Kubernetes on Trivet, and another on etcd. They take turns, and the other side is frozen.
- * Each has its first turn right after its start ("new"); the last three rounds count as "warm".
+ * Each has its first turn right after its start ("new"). Trivet then warms up alone, as etcd compiles nothing.
  */
-final class Kubernetes {
-    private static final int WARM_ROUNDS = 3;
-    private static final int ROUNDS = Math.max(1 + WARM_ROUNDS, Integer.getInteger("trivet.rounds", 7));
-    private static final int IN_PARALLEL = 3_000;
-    private static final int ONE_BY_ONE = 500;
-    private static final int LISTS = 10;
-    private static final String PATH = "/api/v1/namespaces/default/configmaps";
-    private static final String OBJECT =
-            "{\"metadata\":{\"generateName\":\"bench-\"},\"data\":{\"value\":\"" + "v".repeat(1_000) + "\"}}";
+@Command(
+        name = "bench/measure Kubernetes",
+        description = "Needs kube-apiserver 1.32 or newer, etcd, openssl and curl. A ratio above 1 favours Trivet.")
+final class Kubernetes implements ToolCommand {
 
-    private final Target store;
-    private final ApiServer server;
+    @Option(names = "--nodes", paramLabel = "1..7", description = "how many nodes, and members of etcd")
+    private int nodes = 3;
 
-    /** For each step, its duration in each round. */
-    private final Map<String, List<Double>> seconds = new LinkedHashMap<>();
+    @Option(names = "--tls", description = "TLS with client certificates, to the store and within it, as with kubeadm")
+    private boolean tls;
 
-    private Kubernetes(Target store, ApiServer server) {
-        this.store = store;
-        this.server = server;
+    @Option(names = "--starts", paramLabel = "1..100", description = "how many first turns, each with new processes")
+    private int starts = 1;
+
+    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
+    private Duration settle = Duration.ofSeconds(150);
+
+    @Option(names = "--rounds", paramLabel = "0..100", description = "how many warm turns; 0 also skips the warm-up")
+    private int rounds = 3;
+
+    private record Round(Turn trivet, Turn etcd) {}
+
+    Kubernetes() {}
+
+    /** Runs a command line and ends the process with its exit code. */
+    public static void main(String[] arguments) {
+        System.exit(CommandLines.run(new Kubernetes(), List.of(arguments), System.out, System.err));
     }
 
-    /** Needs {@code kube-apiserver} 1.32 or newer, etcd, openssl and curl on the path. */
-    public static void main(String[] arguments) throws IOException {
+    @Override
+    public int run(PrintStream out) throws IOException {
         EtcdCluster.requireInstalled();
         if (!Tool.installed(ApiServer.COMMAND)) {
             throw new IllegalStateException(ApiServer.COMMAND + " is not on the PATH");
         }
+        out.printf(Locale.ROOT, "%d node%s, %s TLS%n", nodes, nodes == 1 ? "" : "s", tls ? "with" : "without");
         Path parent = Files.createDirectories(Path.of("target", "measure").toAbsolutePath());
-        try (TrivetCluster trivet = TrivetCluster.start(parent, false);
-                ApiServer onTrivet = new ApiServer(parent, trivet.endpoints())) {
-            Kubernetes ours = new Kubernetes(trivet, onTrivet);
-            ours.turn();
-            try (EtcdTarget etcd = EtcdTarget.start(parent);
-                    ApiServer onEtcd = new ApiServer(parent, etcd.endpoints())) {
-                Kubernetes theirs = new Kubernetes(etcd, onEtcd);
-                theirs.turn();
-                for (int round = 1; round < ROUNDS; round++) {
-                    ours.turn();
-                    theirs.turn();
+        KubeadmCertificates pki = tls ? KubeadmCertificates.create(parent) : null;
+        List<Round> first = new ArrayList<>();
+        for (int start = 1; start <= starts; start++) {
+            try (ControlPlane trivet = new ControlPlane(parent, TrivetCluster.start(parent, nodes, pki), pki, out)) {
+                Turn ours = trivet.turn("new " + start);
+                try (ControlPlane etcd = new ControlPlane(parent, EtcdTarget.start(parent, nodes, pki), pki, out)) {
+                    first.add(new Round(ours, etcd.turn("new " + start)));
+                    if (start == starts) {
+                        print(out, "new", first);
+                        measureWarm(out, trivet, etcd);
+                    }
                 }
-                ours.seconds.forEach((step, own) -> print(step, own, Objects.requireNonNull(theirs.seconds.get(step))));
             }
         }
+        return CORRECT;
     }
 
-    private void turn() throws IOException {
-        store.send(Signal.CONT);
-        store.awaitReady();
-        Signal.CONT.send(server.pid());
-        server.awaitReady();
-        time("create, 8 clients", IN_PARALLEL, "--json", OBJECT, "--parallel", "--parallel-max", "8");
-        time("create, 1 client", ONE_BY_ONE, "--json", OBJECT);
-        requireObjects(IN_PARALLEL + ONE_BY_ONE);
-        time("list all", LISTS);
-        time("delete all", 1, "--request", "DELETE");
-        requireObjects(0);
-        Signal.STOP.send(server.pid());
-        store.send(Signal.STOP);
-    }
-
-    private void time(String step, int requests, String... options) {
-        Tool run = server.request(PATH, requests, options).checked();
-        seconds.computeIfAbsent(step, name -> new ArrayList<>()).add(run.took().toNanos() / 1e9);
-    }
-
-    private void requireObjects(int expected) throws IOException {
-        String list = server.request(PATH, 1).checked().output();
-        int found = new ObjectMapper().readTree(list).path("items").size();
-        if (found != expected) {
-            throw new IllegalStateException(store.name() + " has " + found + " objects, not " + expected);
+    private void measureWarm(PrintStream out, ControlPlane trivet, ControlPlane etcd) {
+        if (rounds == 0) {
+            return;
         }
+        boolean settled = new Settling("trivet", settle, out).inTurns(() -> trivet.turn("warm-up").usage());
+        List<Round> warm = new ArrayList<>();
+        for (int round = 1; round <= rounds; round++) {
+            warm.add(new Round(trivet.turn("round " + round), etcd.turn("round " + round)));
+        }
+        Usage usage = usage(warm, Round::trivet);
+        print(out, usage.isWarm(settled) ? "warm" : "NOT WARM", warm);
+        out.println(usage.verdict(settled));
     }
 
-    /** A ratio above 1 means that Trivet is faster. */
-    private static void print(String step, List<Double> trivet, List<Double> etcd) {
-        List<Double> ratios = IntStream.range(0, ROUNDS)
-                .mapToObj(i -> etcd.get(i) / trivet.get(i))
-                .toList();
-        System.out.printf(
+    private static void print(PrintStream out, String label, List<Round> rounds) {
+        for (String step : rounds.get(0).trivet().steps().keySet()) {
+            out.printf(
+                    Locale.ROOT,
+                    "%s: %-18s trivet %s s, etcd %s s, ratio %s%n",
+                    label,
+                    step,
+                    spread(rounds, round -> seconds(round.trivet(), step)),
+                    spread(rounds, round -> seconds(round.etcd(), step)),
+                    spread(rounds, round -> seconds(round.etcd(), step) / seconds(round.trivet(), step)));
+        }
+        out.printf(
                 Locale.ROOT,
-                "%-18s new: trivet %.2f s, etcd %.2f s, ratio %.2f   warm: trivet %.2f s, etcd %.2f s, ratio %s%n",
-                step,
-                trivet.get(0),
-                etcd.get(0),
-                ratios.get(0),
-                warm(trivet).median(),
-                warm(etcd).median(),
-                warm(ratios).toString("%.2f"));
+                "%s: peak memory of a node: trivet %d MiB, etcd %d MiB%n",
+                label,
+                usage(rounds, Round::trivet).servers().peakMib(),
+                usage(rounds, Round::etcd).servers().peakMib());
     }
 
-    private static Spread warm(List<Double> rounds) {
-        return Spread.of(rounds.subList(ROUNDS - WARM_ROUNDS, ROUNDS));
+    private static Usage usage(List<Round> rounds, Function<Round, Turn> side) {
+        return Usage.sum(rounds.stream().map(side).map(Turn::usage).toList());
+    }
+
+    private static double seconds(Turn turn, String step) {
+        return Objects.requireNonNull(turn.steps().get(step)).seconds();
+    }
+
+    private static String spread(List<Round> rounds, ToDoubleFunction<Round> figure) {
+        return Spread.of(rounds.stream().map(figure::applyAsDouble).toList()).toString("%.2f");
     }
 }

@@ -1,15 +1,17 @@
 package io.trivet.bench.load.system;
 
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.cluster.KubeadmCertificates;
 import io.trivet.bench.load.etcd.EtcdGateway;
 import io.trivet.bench.load.generator.Connector;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Three etcd members with default settings, started on this machine. With the JSON gateway, each client has a connection
+ * Members of etcd with default settings, started on this machine. With the JSON gateway, each client has a connection
  * of its own.
  */
 public final class EtcdTarget extends GrpcTarget {
@@ -23,9 +25,14 @@ public final class EtcdTarget extends GrpcTarget {
         this.cluster = cluster;
     }
 
-    /** Starts the members in a folder below {@code parent}; does not wait until they serve. */
+    /** Starts three members in a folder below {@code parent}; does not wait until they serve. */
     public static EtcdTarget start(Path parent) {
-        EtcdCluster cluster = EtcdCluster.layOut(parent, "etcd", 3);
+        return start(parent, 3, null);
+    }
+
+    /** The same for any number of members. With certificates, {@link #interfaces} cannot reach them. */
+    public static EtcdTarget start(Path parent, int members, @Nullable KubeadmCertificates tls) {
+        EtcdCluster cluster = EtcdCluster.layOut(parent, "etcd", members, tls);
         cluster.startAll();
         return new EtcdTarget(cluster);
     }

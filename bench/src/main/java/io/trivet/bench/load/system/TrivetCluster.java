@@ -1,17 +1,22 @@
 package io.trivet.bench.load.system;
 
+import io.trivet.bench.cluster.KubeadmCertificates;
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Three nodes with default settings, started on this machine. */
+/** Nodes with default settings, started on this machine. */
 public final class TrivetCluster extends TrivetEndpoints {
 
     private static final int NODES = 3;
@@ -21,35 +26,47 @@ public final class TrivetCluster extends TrivetEndpoints {
     private static final Set<Integer> ANSWERED = Set.of(200, 404);
 
     private final LocalCluster cluster;
+    private final HttpClient http = KvClient.httpClient(Runnable::run);
 
-    private TrivetCluster(LocalCluster cluster) {
-        super(cluster.nodes().stream().map(NodeProcess::http).toList());
+    private TrivetCluster(LocalCluster cluster, String scheme) {
+        super(cluster.nodes().stream().map(node -> URI.create(scheme + node.http().getAuthority())).toList());
         this.cluster = cluster;
     }
 
     /**
-     * Starts the nodes and waits until all are ready. {@code TRIVET_JAVA_OPTS} applies to them.
+     * Starts three nodes and waits until all are ready. {@code TRIVET_JAVA_OPTS} applies to them.
      *
      * @param parent the folder for the nodes' folders
      * @param tls whether they speak TLS, with each other and with clients
      */
     public static TrivetCluster start(Path parent, boolean tls) {
         ClusterSpec shipped = ClusterSpec.asShipped("trivet", NODES);
-        ClusterSpec spec = tls ? shipped.withTls() : shipped;
+        return start(parent, tls ? shipped.withTls() : shipped, tls);
+    }
+
+    /** The same for any number of nodes. With certificates, {@link #interfaces} cannot reach them. */
+    public static TrivetCluster start(Path parent, int nodes, @Nullable KubeadmCertificates tls) {
+        ClusterSpec spec = ClusterSpec.asShipped("trivet", nodes);
+        if (tls != null) {
+            for (Map.Entry<String, String> setting : tls.trivetSettings().entrySet()) {
+                spec = spec.with(setting.getKey(), setting.getValue());
+            }
+        }
+        return start(parent, spec, tls != null);
+    }
+
+    private static TrivetCluster start(Path parent, ClusterSpec spec, boolean tls) {
         String more = System.getenv("TRIVET_JAVA_OPTS");
         LocalCluster cluster = LocalCluster.start(parent, more == null ? spec : spec.withJavaOptions(more));
         try {
-            cluster.awaitReady(START);
+            TrivetCluster started = new TrivetCluster(cluster, tls ? "https://" : "http://");
+            started.awaitEach("is ready", KvClient::ready);
             // Before its first write a store may take a revision for itself, of which no watcher hears.
             Poll.until(
                     "a first write is acknowledged",
                     START,
-                    () -> cluster.nodes()
-                            .get(0)
-                            .client()
-                            .put("first", "", WriteOptions.PLAIN)
-                            .ok());
-            return new TrivetCluster(cluster);
+                    () -> started.client(0).put("first", "", WriteOptions.PLAIN).ok());
+            return started;
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
@@ -70,13 +87,19 @@ public final class TrivetCluster extends TrivetEndpoints {
      */
     @Override
     public void awaitReady() {
-        cluster.awaitReady(START);
-        for (NodeProcess node : cluster.nodes()) {
-            Poll.until(
-                    node + " answers a read",
-                    START,
-                    () -> ANSWERED.contains(node.client().get("any").status()));
+        awaitEach("is ready", KvClient::ready);
+        awaitEach("answers a read", client -> ANSWERED.contains(client.get("any").status()));
+    }
+
+    private void awaitEach(String what, Predicate<KvClient> done) {
+        for (int i = 0; i < cluster.nodes().size(); i++) {
+            KvClient client = client(i);
+            cluster.nodes().get(i).await(what, START, () -> done.test(client));
         }
+    }
+
+    private KvClient client(int node) {
+        return new KvClient(http, member(node));
     }
 
     @Override

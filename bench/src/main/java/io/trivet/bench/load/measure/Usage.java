@@ -1,0 +1,87 @@
+package io.trivet.bench.load.measure;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * What the generator and the servers have used during a measurement, and whether their JVMs were still compiling.
+ *
+ * @param seconds how long it lasted
+ * @param costs by the name of the process
+ */
+public record Usage(double seconds, Map<String, Cost> costs) {
+
+    /** The name of the process that makes the load. */
+    public static final String GENERATOR = "generator";
+
+    /** From this share of all CPU time on, the compilers are still at work. */
+    private static final double COMPILING = 0.05;
+
+    /** A compiler that waits for a CPU for this share of the time may have a long queue, however little it runs. */
+    private static final double STARVED = 0.5;
+
+    /** Several measurements of the same processes together. */
+    public static Usage sum(List<Usage> parts) {
+        Map<String, Cost> costs = new LinkedHashMap<>();
+        parts.forEach(part -> part.costs.forEach((name, cost) -> costs.merge(name, cost, Cost::then)));
+        return new Usage(parts.stream().mapToDouble(Usage::seconds).sum(), costs);
+    }
+
+    public Cost generator() {
+        return costs.getOrDefault(GENERATOR, Cost.NONE);
+    }
+
+    /** All servers together. */
+    public Cost servers() {
+        return costs.entrySet().stream()
+                .filter(process -> !process.getKey().equals(GENERATOR))
+                .map(Map.Entry::getValue)
+                .reduce(Cost.NONE, Cost::beside);
+    }
+
+    /** The compilers' share of the CPU time of the generator and the servers, from 0 to 1. */
+    public double compilerShare() {
+        Cost all = all();
+        return all.cpuSeconds() == 0 ? 0 : all.compilerSeconds() / all.cpuSeconds();
+    }
+
+    /**
+     * Whether the figures of this measurement are those of warm JVMs.
+     *
+     * @param settled whether a warm-up has seen the compilers finish. A saturated machine then lets them wait long for little
+     *     work, which proves nothing.
+     */
+    public boolean isWarm(boolean settled) {
+        return compilerShare() < COMPILING && (settled || !isStarved());
+    }
+
+    boolean isStarved() {
+        return waitShare() >= STARVED;
+    }
+
+    /** Says in one sentence whether the figures are warm, and why. */
+    public String verdict(boolean settled) {
+        return (isWarm(settled) ? "warm: " : "NOT WARM: ") + compilers();
+    }
+
+    String compilers() {
+        return String.format(
+                Locale.ROOT,
+                "compilers took %.1f %% of the CPU time (servers %.2f s, generator %.2f s),"
+                        + " and one waited for a CPU %.0f %% of the time",
+                100 * compilerShare(),
+                servers().compilerSeconds(),
+                generator().compilerSeconds(),
+                100 * waitShare());
+    }
+
+    private double waitShare() {
+        return seconds == 0 ? 0 : Math.min(1, all().compilerWaitSeconds() / seconds);
+    }
+
+    private Cost all() {
+        return servers().beside(generator());
+    }
+}

@@ -1,0 +1,112 @@
+package io.trivet.bench.measure;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.bench.cluster.ApiServer;
+import io.trivet.bench.cluster.KubeadmCertificates;
+import io.trivet.bench.load.measure.Cost;
+import io.trivet.bench.load.measure.Meter;
+import io.trivet.bench.load.measure.Usage;
+import io.trivet.bench.load.system.GrpcTarget;
+import io.trivet.torture.cluster.Signal;
+import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.cluster.Unchecked;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A real API server of Kubernetes on a store. Both are frozen between their turns. The API server counts as the generator. */
+final class ControlPlane implements AutoCloseable {
+    private static final int IN_PARALLEL = 3_000;
+    private static final int ONE_BY_ONE = 500;
+    private static final int LISTS = 10;
+    private static final String PATH = "/api/v1/namespaces/default/configmaps";
+    private static final String OBJECT =
+            "{\"metadata\":{\"generateName\":\"bench-\"},\"data\":{\"value\":\"" + "v".repeat(1_000) + "\"}}";
+
+    private final GrpcTarget store;
+    private final ApiServer server;
+    private final PrintStream out;
+
+    /** What each step of a turn took, in their order. */
+    record Turn(Map<String, Usage> steps) {
+        Usage usage() {
+            return Usage.sum(List.copyOf(steps.values()));
+        }
+    }
+
+    /** Starts the API server. The store is closed with it. */
+    ControlPlane(Path parent, GrpcTarget store, @Nullable KubeadmCertificates tls, PrintStream out) throws IOException {
+        this.store = store;
+        this.out = out;
+        try {
+            store.awaitReady();
+            this.server = new ApiServer(parent, store.endpoints(), tls);
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    /** Creates, lists and deletes objects, and prints a line with this label for each step. */
+    Turn turn(String label) {
+        store.send(Signal.CONT);
+        store.awaitReady();
+        Signal.CONT.send(server.pid());
+        server.awaitReady();
+        Map<String, Usage> steps = new LinkedHashMap<>();
+        steps.put("create, 8 clients", time(IN_PARALLEL, "--json", OBJECT, "--parallel", "--parallel-max", "8"));
+        steps.put("create, 1 client", time(ONE_BY_ONE, "--json", OBJECT));
+        requireObjects(IN_PARALLEL + ONE_BY_ONE);
+        steps.put("list all", time(LISTS));
+        steps.put("delete all", time(1, "--request", "DELETE"));
+        requireObjects(0);
+        Signal.STOP.send(server.pid());
+        store.send(Signal.STOP);
+        steps.forEach((step, usage) -> print(label, step, usage));
+        return new Turn(steps);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        store.close();
+    }
+
+    private Usage time(int requests, String... options) {
+        try (Meter meter = new Meter(store, server.pid())) {
+            Tool run = server.request(PATH, requests, options).checked();
+            return new Usage(run.took().toNanos() / 1e9, meter.read().costs());
+        }
+    }
+
+    private void requireObjects(int expected) {
+        String list = server.request(PATH, 1).checked().output();
+        int found = Unchecked.get(() -> new ObjectMapper().readTree(list)).path("items").size();
+        if (found != expected) {
+            throw new IllegalStateException(store.name() + " has " + found + " objects, not " + expected);
+        }
+    }
+
+    private void print(String label, String step, Usage usage) {
+        Cost nodes = usage.servers();
+        out.printf(
+                Locale.ROOT,
+                "  %-8s %-6s %-18s %6.2f s   store %6.2f s of CPU (C1 %5.2f, C2 %5.2f, waited %5.2f)"
+                        + "   API server %5.2f s   peak %d MiB%n",
+                label,
+                store.name(),
+                step,
+                usage.seconds(),
+                nodes.cpuSeconds(),
+                nodes.c1Seconds(),
+                nodes.c2Seconds(),
+                nodes.compilerWaitSeconds(),
+                usage.generator().cpuSeconds(),
+                nodes.peakMib());
+    }
+}
