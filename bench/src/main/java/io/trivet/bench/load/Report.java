@@ -46,7 +46,9 @@ record Report(String what, Measured measured, List<String> violations) {
         root.set("violations", JSON.valueToTree(violations));
         ObjectNode latency = root.putObject("latency_ms");
         load.latencies().forEach((kind, of) -> latency.set(kind.name().toLowerCase(Locale.ROOT), percentiles(of)));
-        root.set("costs", JSON.valueToTree(measured.costs()));
+        root.set("costs", JSON.valueToTree(measured.usage().costs()));
+        root.put("compiler_share", measured.usage().compilerShare());
+        root.put("warm", measured.isWarm());
         root.set("timeline", JSON.valueToTree(load.timeline()));
         return root;
     }

@@ -10,6 +10,7 @@ import io.trivet.bench.load.generator.Second;
 import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.measure.Measured;
 import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.measure.Settling;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.bench.load.system.TrivetEndpoints;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -59,6 +61,9 @@ final class RunCommand extends Measurement {
 
     @Option(names = "--seconds", paramLabel = "1..86400", description = "how long to measure")
     private Duration length = Duration.ofSeconds(30);
+
+    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
+    private Duration settle = Duration.ZERO;
 
     @Option(names = "--warm-up", paramLabel = "0..86400", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(10);
@@ -104,8 +109,9 @@ final class RunCommand extends Measurement {
                         new Generator(target.connector(isLinearizable()), clients, ledger, isLinearizable())) {
             LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
             out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
-            measured = Measured.of(
-                    target, generator, seed -> Work.random(mix, keys, seed), schedule(), warmUp, length, this::show);
+            LongFunction<Work> work = seed -> Work.random(mix, keys, seed);
+            boolean settled = new Settling(target.name(), settle, out).under(target, Measured.load(generator, work, schedule()));
+            measured = Measured.of(target, generator, work, schedule(), settled, warmUp, length, this::show);
         }
         out.print(Summary.of(measured));
         List<String> violations = ledger.violations();

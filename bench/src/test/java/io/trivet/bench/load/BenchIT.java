@@ -110,7 +110,7 @@ class BenchIT {
         Tool large = Tool.run(LIMIT, Map.of(), List.of((line + REPORTS.resolve("large")).split(" ", -1)));
         assertEquals(0, large.exitCode(), large.output() + large.messages());
         for (String phase : List.of("creations", "updates", "churn")) {
-            String withBytes = "(?s).*\\n" + phase + " +trivet [^\\n]* 0 +\\d+\\.\\d\\d +\\d+\\n.*";
+            String withBytes = "(?s).*\\n" + phase + " +trivet [^\\n]* 0 +\\d+\\.\\d\\d +\\d+ +\\d+ [^\\n]*\\n.*";
             assertTrue(large.output().matches(withBytes), large::output);
         }
     }

@@ -9,8 +9,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.load.generator.Kind;
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Second;
+import io.trivet.bench.load.measure.Cost;
 import io.trivet.bench.load.measure.Measured;
-import io.trivet.bench.load.measure.Measured.Cost;
+import io.trivet.bench.load.measure.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ class ReportTest {
                 Map.of("no_leader", 3L),
                 7,
                 List.of(new Second(1, 40, 3, 10, 20, 30), new Second(2, 60, 0, 11, 21, 31)));
-        return new Measured(load, Map.of("node1", new Cost(0.5, 200)));
+        return new Measured(load, new Usage(2, Map.of("node1", new Cost(0.5, 0.05, 0.2, 0, 200, 230))), true);
     }
 
     @Test
@@ -53,6 +54,9 @@ class ReportTest {
         assertEquals(3, json.path("errors").path("no_leader").asInt());
         assertEquals(7, json.path("unsent").asInt());
         assertEquals(0.5, json.path("costs").path("node1").path("cpuSeconds").asDouble());
+        assertEquals(0.2, json.at("/costs/node1/c2Seconds").asDouble());
+        assertEquals(230, json.at("/costs/node1/peakMib").asInt());
+        assertFalse(json.path("warm").asBoolean(true));
         assertEquals(2, json.path("timeline").size());
     }
 
@@ -71,6 +75,7 @@ class ReportTest {
         assertTrue(text.contains("throughput 50 a second, 100 calls answered in 2.0 s"), text);
         assertTrue(text.contains("7 calls were due and could not be sent in time"), text);
         assertTrue(text.contains("0.50 s of CPU, 5000 us a call, 200 MiB resident"), text);
+        assertTrue(text.contains("NOT WARM: compilers took 50.0 % of the CPU time"), text);
         assertTrue(text.matches("(?s).*error no_leader +3\n.*"), text);
     }
 }

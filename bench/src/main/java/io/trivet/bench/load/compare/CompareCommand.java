@@ -5,6 +5,7 @@ import io.trivet.bench.load.constant.ConstantTarget;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.measure.Measured;
 import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.measure.Settling;
 import io.trivet.bench.load.system.Target;
 import io.trivet.bench.load.system.TrivetCluster;
 import java.io.IOException;
@@ -71,9 +72,8 @@ public final class CompareCommand extends Measurement {
     @Option(
             names = "--settle",
             paramLabel = "0..3600",
-            description = "how many seconds each system serves before the first round, all workloads together: a JVM"
-                    + " keeps warming up for minutes")
-    private Duration settle = Duration.ofSeconds(60);
+            description = Settling.HELP + "; the workloads share them")
+    private Duration settle = Duration.ofSeconds(180);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
     private int rounds = 5;
@@ -140,15 +140,17 @@ public final class CompareCommand extends Measurement {
         if (settle.isZero()) {
             return;
         }
-        out.printf(Locale.ROOT, "each system serves for %d s, which do not count%n", settle.toSeconds());
+        out.printf(Locale.ROOT, "each system serves for up to %d s, which do not count%n", settle.toSeconds());
         Duration each = settle.dividedBy(results.size());
-        results.keySet().forEach(contest -> measure(contest, Duration.ZERO, each));
+        for (Contest contest : results.keySet()) {
+            contenders(contest).forEach(contender -> contender.settle(contest, byGrpc(), each, out));
+        }
     }
 
     private void round() throws IOException {
         results.forEach((contest, comparison) -> {
             Map<String, Figures> figures = new TreeMap<>();
-            measure(contest, warmUp, length).forEach((name, measured) -> figures.put(name, Figures.of(measured)));
+            measure(contest).forEach((name, measured) -> figures.put(name, Figures.of(measured)));
             comparison.add(figures);
             figures.forEach((name, one) ->
                     out.printf(Locale.ROOT, "  %-26s %-18s %,9.0f a second%n", contest, name, one.throughput()));
@@ -157,15 +159,18 @@ public final class CompareCommand extends Measurement {
     }
 
     /** Measures each system that takes part in a contest. */
-    private Map<String, Measured> measure(Contest contest, Duration warmUp, Duration length) {
-        boolean byGrpc = peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
+    private Map<String, Measured> measure(Contest contest) {
         Map<String, Measured> measured = new TreeMap<>();
-        for (Contender contender : contenders) {
-            if (contest.includes(contender.target())) {
-                measured.putAll(contender.measure(contest, byGrpc, warmUp, length));
-            }
-        }
+        contenders(contest).forEach(contender -> measured.putAll(contender.measure(contest, byGrpc(), warmUp, length)));
         return measured;
+    }
+
+    private List<Contender> contenders(Contest contest) {
+        return contenders.stream().filter(contender -> contest.includes(contender.target())).toList();
+    }
+
+    private boolean byGrpc() {
+        return peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
     }
 
     private List<Contest> contests() {
@@ -180,7 +185,7 @@ public final class CompareCommand extends Measurement {
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "%s: %s by %s clients, %,d keys, values of %,d bytes, rounds: %d of %d s after %d s, and %d s before the first",
+                "%s: %s by %s clients, %,d keys, values of %,d bytes, rounds: %d of %d s after %d s, and up to %d s before the first",
                 Stream.concat(
                                 Stream.of("trivet"),
                                 peers.stream().map(Peer::toString).sorted())

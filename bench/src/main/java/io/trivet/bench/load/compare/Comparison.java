@@ -1,14 +1,13 @@
 package io.trivet.bench.load.compare;
 
+import io.trivet.bench.load.measure.Cost;
 import io.trivet.bench.load.measure.Measured;
-import io.trivet.bench.load.measure.Measured.Cost;
 import io.trivet.bench.load.measure.Spread;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -38,6 +37,8 @@ final class Comparison {
      * @param generatorMicros CPU time of the generator per answer, in microseconds
      * @param serverMicros CPU time of all servers together per answer, in microseconds
      * @param residentMib resident memory of the largest server
+     * @param peakMib the most resident memory that a server has had since its start
+     * @param compilers what the JIT compilers did meanwhile
      */
     record Figures(
             double throughput,
@@ -46,12 +47,14 @@ final class Comparison {
             long failed,
             double generatorMicros,
             double serverMicros,
-            long residentMib) {
+            long residentMib,
+ long peakMib,
+ Compilers compilers) {
 
         static Figures of(Measured measured) {
             double answered = Math.max(1, measured.load().answered());
-            Map<String, Cost> servers = new LinkedHashMap<>(measured.costs());
-            Cost generator = Objects.requireNonNull(servers.remove(Measured.GENERATOR));
+            Cost servers = measured.usage().servers();
+            Cost generator = measured.usage().generator();
             return new Figures(
                     measured.load().throughput(),
                     measured.load().millis(50),
@@ -60,8 +63,9 @@ final class Comparison {
                             .mapToLong(Long::longValue)
                             .sum(),
                     generator.cpuSeconds() * 1e6 / answered,
-                    servers.values().stream().mapToDouble(Cost::cpuSeconds).sum() * 1e6 / answered,
-                    servers.values().stream().mapToLong(Cost::residentMib).max().orElse(0));
+                    servers.cpuSeconds() * 1e6 / answered,
+ servers.residentMib(), servers.peakMib(),
+ new Compilers(generator.compilerSeconds() * 1e6 / answered, servers.compilerSeconds() * 1e6 / answered, measured.usage().compilerShare(), measured.isWarm()));
         }
 
         /** How many processors the generator kept busy. */
@@ -69,6 +73,16 @@ final class Comparison {
             return throughput * generatorMicros / 1e6;
         }
     }
+
+    /**
+     * The part of a measurement's CPU time that the JIT compilers took.
+     *
+     * @param generatorMicros in the generator per answer, in microseconds
+     * @param serverMicros in all servers together
+     * @param share of the CPU time of the generator and the servers, from 0 to 1
+     * @param warm whether they had finished
+     */
+    record Compilers(double generatorMicros, double serverMicros, double share, boolean warm) {}
 
     /** Adds a round: figures by system and interface, such as {@code etcd, gRPC}. */
     void add(Map<String, Figures> round) {

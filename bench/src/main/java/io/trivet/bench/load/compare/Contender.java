@@ -6,16 +6,23 @@ import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Schedule;
+import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.measure.Measured;
+import io.trivet.bench.load.measure.Settling;
 import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.system.Target;
 import io.trivet.torture.cluster.Signal;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
 
 /**
  * A system in the comparison, and what is known of its keys. Its processes are frozen (SIGSTOP) when it is not its
@@ -33,6 +40,9 @@ final class Contender implements AutoCloseable {
     private final Target target;
     private final Keyspace usual;
     private final Map<Keyspace, Ledger> ledgers = new LinkedHashMap<>();
+
+    /** The contests and interfaces for which the compilers have finished. */
+    private final Set<Map.Entry<Contest, String>> settled = new HashSet<>();
 
     /**
      * Takes a system whose processes are running.
@@ -77,32 +87,45 @@ final class Contender implements AutoCloseable {
         }
     }
 
-    /** Measures each of its interfaces once, gRPC only if asked to; the result has their names. */
+    /** Warms up each of its interfaces for at most {@code limit}, gRPC only if asked to. */
+    void settle(Contest contest, boolean byGrpc, Duration limit, PrintStream out) {
+        turn(contest, byGrpc, (name, generator) -> {
+            Settling.Load load = Measured.load(generator, work(contest), Schedule.closedLoop());
+            if (new Settling("  " + contest + ": " + name, limit, out).under(target, load)) {
+                settled.add(Map.entry(contest, name));
+            }
+        });
+    }
+
+    /** Measures each of these interfaces once; the result has their names. */
     Map<String, Measured> measure(Contest contest, boolean byGrpc, Duration warmUp, Duration length) {
+        Map<String, Measured> measured = new TreeMap<>();
+        turn(contest, byGrpc, (name, generator) -> {
+            boolean warm = settled.contains(Map.entry(contest, name));
+            Schedule schedule = Schedule.closedLoop();
+            measured.put(name, Measured.of(target, generator, work(contest), schedule, warm, warmUp, length, second -> {}));
+        });
+        return measured;
+    }
+
+    private LongFunction<Work> work(Contest contest) {
+        return seed -> contest.work(ledger(contest), seed);
+    }
+
+    private void turn(Contest contest, boolean byGrpc, BiConsumer<String, Generator> eachInterface) {
         Ledger ledger = ledger(contest);
         target.send(Signal.CONT);
         target.awaitReady();
-        Map<String, Measured> measured = new TreeMap<>();
         Map<String, Connector> interfaces = new LinkedHashMap<>(contest.interfaces(target, ledger));
         if (!byGrpc) {
             interfaces.remove(GrpcTarget.GRPC);
         }
         interfaces.forEach((name, connector) -> {
             try (Generator generator = new Generator(connector, contest.clients(), ledger, contest.linearizable())) {
-                measured.put(
-                        target.name() + ", " + name,
-                        Measured.of(
-                                target,
-                                generator,
-                                seed -> contest.work(ledger, seed),
-                                Schedule.closedLoop(),
-                                warmUp,
-                                length,
-                                second -> {}));
+                eachInterface.accept(target.name() + ", " + name, generator);
             }
         });
         target.send(Signal.STOP);
-        return measured;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.trivet.bench.load.compare;
 
 import io.trivet.bench.load.compare.Comparison.Figures;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.measure.Usage;
 import java.util.Formatter;
 import java.util.Locale;
 import java.util.Map;
@@ -34,25 +35,44 @@ final class Table {
 
     private void figures(Contest contest, Comparison comparison) {
         text.format(
-                "%n%-26s %26s %9s %9s %8s %9s %9s %9s%n",
-                contest, "answers a second", "p50, ms", "p99, ms", "failed", "us client", "us server", "MiB node");
+                "%n%-26s %26s %9s %9s %8s %9s %9s %9s %9s %9s %9s%n",
+                contest, "answers a second", "p50, ms", "p99, ms", "failed", "us client", "of it JIT", "us server", "of it JIT", "MiB node", "MiB peak");
         comparison
                 .spreads(Figures::throughput)
                 .forEach((name, throughput) -> text.format(
-                        "%-26s %26s %9.2f %9.2f %8.0f %9.0f %9.0f %9.0f%n",
+                        "%-26s %26s %9.2f %9.2f %8.0f %9.0f %9.0f %9.0f %9.0f %9.0f %9.0f%n",
                         name,
                         throughput.toString(COUNT),
                         median(comparison, name, Figures::p50),
                         median(comparison, name, Figures::p99),
                         median(comparison, name, Figures::failed),
                         median(comparison, name, Figures::generatorMicros),
+median(comparison, name, figures -> figures.compilers().generatorMicros()),
                         median(comparison, name, Figures::serverMicros),
-                        median(comparison, name, Figures::residentMib)));
+median(comparison, name, figures -> figures.compilers().serverMicros()),
+                        median(comparison, name, Figures::residentMib),
+spread(comparison, name, Figures::peakMib).most()));
+        warnOfCompilers(comparison);
         comparison.spreads(Figures::generatorProcessors).forEach((name, processors) -> {
             if (processors.median() >= BUSY_GENERATOR) {
                 text.format(
                         "  the generator limits the figures of %s: it has one thread, and took %.0f %% of a processor%n",
                         name, 100 * processors.median());
+            }
+        });
+    }
+
+    private void warnOfCompilers(Comparison comparison) {
+        comparison.spreads(figures -> 100 * figures.compilers().share()).forEach((name, percent) -> {
+            long cold = comparison.rounds().stream()
+                    .map(round -> round.get(name))
+                    .filter(figures -> figures != null && !figures.compilers().warm())
+                    .count();
+            if (cold > 0) {
+                text.format(
+                        "  NOT WARM in %d of %d rounds: %s; compilers took %s %% of the CPU time%s%n",
+                        cold, comparison.rounds().size(), name, percent.toString("%.1f"),
+                        percent.most() < 100 * Usage.COMPILING ? ", but were starved" : "");
             }
         });
     }
@@ -75,9 +95,10 @@ final class Table {
     }
 
     private static double median(Comparison comparison, String name, ToDoubleFunction<Figures> figure) {
-        return comparison
-                .spreads(figure)
-                .getOrDefault(name, new Spread(0, 0, 0))
-                .median();
+        return spread(comparison, name, figure).median();
+    }
+
+    private static Spread spread(Comparison comparison, String name, ToDoubleFunction<Figures> figure) {
+        return comparison.spreads(figure).getOrDefault(name, new Spread(0, 0, 0));
     }
 }

@@ -38,6 +38,11 @@ public final class Generator implements AutoCloseable {
         }
     }
 
+    /** How many clients it has. */
+    public int clients() {
+        return clients.size();
+    }
+
     /**
      * Writes every key, as fast as possible.
      *

@@ -8,6 +8,9 @@ import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.large.LargeStore.Figures;
 import io.trivet.bench.load.large.LargeStore.Plan;
 import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.measure.Meter;
+import io.trivet.bench.load.measure.Settling;
+import io.trivet.bench.load.measure.Usage;
 import io.trivet.bench.load.system.EtcdTarget;
 import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.system.Target;
@@ -20,10 +23,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -62,8 +67,8 @@ public final class LargeCommand extends Measurement {
     @Option(
             names = "--settle",
             paramLabel = "0..3600",
-            description = "how many seconds each system does all of that with a few objects first")
-    private Duration settle = Duration.ofSeconds(60);
+            description = Settling.HELP + "; it uses few objects")
+    private Duration settle = Duration.ofSeconds(180);
 
     @Option(names = "--rounds", paramLabel = "1..100", description = "in how many turns each system does each phase")
     private int rounds = 5;
@@ -81,6 +86,7 @@ public final class LargeCommand extends Measurement {
 
     private final List<Target> targets = new ArrayList<>();
     private final Map<Target, LargeStore> stores = new LinkedHashMap<>();
+    private final Set<String> settled = new HashSet<>();
 
     @Override
     public void complete() {
@@ -123,15 +129,20 @@ public final class LargeCommand extends Measurement {
     private void enter(GrpcTarget target, EventLoop loop) {
         targets.add(target);
         target.awaitReady();
-        long end = System.nanoTime() + settle.toNanos();
-        while (System.nanoTime() - end < 0) {
-            try (LargeStore few = new LargeStore(target, settling(), loop)) {
-                Stream.of(Phase.values()).forEach(phase -> turn(target, few, phase, 0));
-                few.clear();
-            }
+        if (new Settling(target.name(), settle, out).inTurns(() -> allPhases(target, loop))) {
+            settled.add(target.name());
         }
         stores.put(target, new LargeStore(target, new Plan(objects, valueBytes, churn, rounds, length), loop));
         send(Signal.STOP, target);
+    }
+
+    private Usage allPhases(GrpcTarget target, EventLoop loop) {
+        try (Meter meter = new Meter(target);
+                LargeStore few = new LargeStore(target, settling(), loop)) {
+            Stream.of(Phase.values()).forEach(phase -> turn(target, few, phase, 0));
+            few.clear();
+            return meter.read();
+        }
     }
 
     private void measure(Phase phase) {
@@ -146,7 +157,7 @@ public final class LargeCommand extends Measurement {
                 send(Signal.STOP, target);
             }
         }
-        out.print(LargeTable.of(phase, turns));
+        out.print(LargeTable.of(phase, turns, settled));
     }
 
     /** A lone system is never frozen. */
@@ -168,7 +179,7 @@ public final class LargeCommand extends Measurement {
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "trivet%s: %,d objects of %,d bytes (%.1f GB), %d turns in each phase, after %d s",
+                "trivet%s: %,d objects of %,d bytes (%.1f GB), %d turns in each phase, after up to %d s",
                 peer != null ? ", etcd" : "",
                 objects,
                 valueBytes,

@@ -1,6 +1,8 @@
 package io.trivet.bench.load.large;
 
 import io.netty.channel.EventLoop;
+import io.trivet.bench.load.measure.Meter;
+import io.trivet.bench.load.measure.Usage;
 import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.torture.cluster.ProcessFigures;
 import java.time.Duration;
@@ -42,9 +44,9 @@ final class LargeStore implements AutoCloseable {
      *
      * @param sentBytes of the keys and values that were written
      * @param diskBytes that a node wrote to its disk meanwhile
-     * @param residentMib of the largest node, at the end
+     * @param usage of all processes
      */
-    record Figures(Turn.Result calls, long sentBytes, long diskBytes, long residentMib) {}
+    record Figures(Turn.Result calls, long sentBytes, long diskBytes, Usage usage) {}
 
     /**
      * How much is done.
@@ -87,9 +89,11 @@ final class LargeStore implements AutoCloseable {
     Figures turn(Phase phase, int round) {
         prepare(phase, round);
         long before = diskBytes();
-        Turn.Result result = Turn.run(loop, phase.clients(), calls(phase, round));
-        long sent = phase.writes() ? result.micros().getTotalCount() * pods.bytes() : 0;
-        return new Figures(result, sent, diskBytes() - before, residentMib());
+        try (Meter meter = new Meter(target)) {
+            Turn.Result result = Turn.run(loop, phase.clients(), calls(phase, round));
+            long sent = phase.writes() ? result.micros().getTotalCount() * pods.bytes() : 0;
+            return new Figures(result, sent, diskBytes() - before, meter.read());
+        }
     }
 
     private void prepare(Phase phase, int round) {
@@ -159,13 +163,6 @@ final class LargeStore implements AutoCloseable {
         return (long) target.processes().values().stream()
                 .mapToLong(ProcessFigures::writtenBytes)
                 .average()
-                .orElse(0);
-    }
-
-    private long residentMib() {
-        return target.processes().values().stream()
-                .mapToLong(pid -> ProcessFigures.of(pid).residentKib() >> 10)
-                .max()
                 .orElse(0);
     }
 

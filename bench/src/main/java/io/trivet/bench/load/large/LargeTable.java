@@ -1,11 +1,14 @@
 package io.trivet.bench.load.large;
 
 import io.trivet.bench.load.large.LargeStore.Figures;
+import io.trivet.bench.load.measure.Cost;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.measure.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.HdrHistogram.Histogram;
 
 /** The figures of one phase, as lines of text. Rates and ratios are the median of the turns, with the least and the most. Stateless. */
@@ -13,13 +16,18 @@ final class LargeTable {
     private LargeTable() {}
 
     static String head() {
-        return line("", "", "calls a second", "p50, ms", "p99, ms", "failed", "written / sent", "MiB node");
+        return line("", "", "calls a second", "p50, ms", "p99, ms", "failed", "written / sent", "MiB node", "MiB peak", "JIT s nodes, client", "JIT %", "");
     }
 
-    /** @param turns of each system, ours first */
-    static String of(Phase phase, Map<String, List<Figures>> turns) {
+    /**
+     * The lines of a phase.
+     *
+     * @param turns of each system, ours first
+     * @param settled the systems whose compilers had finished before
+     */
+    static String of(Phase phase, Map<String, List<Figures>> turns, Set<String> settled) {
         StringBuilder text = new StringBuilder();
-        turns.forEach((system, figures) -> text.append(of(phase, system, figures)));
+        turns.forEach((system, figures) -> text.append(of(phase, system, figures, settled.contains(system))));
         List<String> systems = List.copyOf(turns.keySet());
         List<List<Figures>> all = List.copyOf(turns.values());
         for (int peer = 1; peer < all.size(); peer++) {
@@ -28,18 +36,20 @@ final class LargeTable {
                 ratios.add(rate(all.get(0).get(turn)) / rate(all.get(peer).get(turn)));
             }
             String name = systems.get(0) + " / " + systems.get(peer);
-            text.append(line(phase.label(), name, Spread.of(ratios).toString("%.2f"), "", "", "", "", ""));
+            text.append(line(phase.label(), name, Spread.of(ratios).toString("%.2f"), "", "", "", "", "", "", "", "", ""));
         }
         return text.toString();
     }
 
-    private static String of(Phase phase, String system, List<Figures> turns) {
+    private static String of(Phase phase, String system, List<Figures> turns, boolean settled) {
         Histogram micros = turns.get(0).calls().micros().copy();
         turns.stream().skip(1).forEach(turn -> micros.add(turn.calls().micros()));
         Spread rates = Spread.of(turns.stream().map(LargeTable::rate).toList());
         long sent = turns.stream().mapToLong(Figures::sentBytes).sum();
         long written = turns.stream().mapToLong(Figures::diskBytes).sum();
-        long resident = turns.stream().mapToLong(Figures::residentMib).max().orElse(0);
+        Usage usage = Usage.sum(turns.stream().map(Figures::usage).toList());
+        Cost nodes = usage.servers();
+        boolean seen = usage.seesServers();
         return line(
                 phase.label(),
                 system,
@@ -48,7 +58,11 @@ final class LargeTable {
                 number("%.1f", micros.getValueAtPercentile(99) / 1e3),
                 turns.stream().mapToLong(turn -> turn.calls().failed()).sum(),
                 sent == 0 || written == 0 ? "-" : number("%.2f", (double) written / sent),
-                resident == 0 ? "-" : resident);
+                seen ? nodes.residentMib() : "-",
+ seen ? nodes.peakMib() : "-",
+ (seen ? number("%.2f", nodes.compilerSeconds()) : "-") + number(", %.2f", usage.generator().compilerSeconds()),
+ number("%.1f", 100 * usage.compilerShare()),
+ usage.isWarm(settled) ? "" : "NOT WARM");
     }
 
     private static double rate(Figures turn) {
@@ -60,7 +74,7 @@ final class LargeTable {
     }
 
     private static String line(Object... cells) {
-        return String.format(Locale.ROOT, "%-14s %-14s %26s %9s %9s %7s %16s %9s", cells)
+        return String.format(Locale.ROOT, "%-14s %-14s %26s %9s %9s %7s %16s %9s %9s %20s %6s %s", cells)
                         .stripTrailing()
                 + System.lineSeparator();
     }

@@ -6,10 +6,7 @@ import io.trivet.bench.load.generator.Schedule;
 import io.trivet.bench.load.generator.Second;
 import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.system.Target;
-import io.trivet.torture.cluster.ProcessFigures;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -18,22 +15,20 @@ import java.util.function.LongFunction;
  * One measurement: after a warm-up, the load, and the resources that the processes used for it.
  *
  * @param load the results of the calls
- * @param costs the resources that the generator and each server used
+ * @param usage the resources that the generator and each server used
+ * @param settled whether the compilers had finished before, see {@link Settling}
  */
-public record Measured(LoadResult load, Map<String, Cost> costs) {
-
-    /** The name of this process among the costs. */
-    public static final String GENERATOR = "generator";
+public record Measured(LoadResult load, Usage usage, boolean settled) {
 
     private static final int READ_BACK = 1_000;
 
-    /**
-     * The resources that one process has used.
-     *
-     * @param cpuSeconds CPU time in seconds
-     * @param residentMib resident memory at the end
-     */
-    public record Cost(double cpuSeconds, long residentMib) {}
+    /** The load of a measurement, for its warm-up. The arguments are those of {@link #of}. */
+    public static Settling.Load load(Generator generator, LongFunction<Work> work, Schedule schedule) {
+        return (length, rate) -> {
+            Schedule pace = rate == 0 ? schedule : Schedule.fixedRate(rate, generator.clients());
+            return generator.run(work.apply(seed()), pace, length, second -> {}).throughput();
+        };
+    }
 
     /**
      * Runs a measurement.
@@ -46,26 +41,23 @@ public record Measured(LoadResult load, Map<String, Cost> costs) {
             Generator generator,
             LongFunction<Work> work,
             Schedule schedule,
+            boolean settled,
             Duration warmUp,
             Duration length,
             Consumer<Second> progress) {
         generator.run(work.apply(seed()), schedule, warmUp, second -> {});
-        Map<String, ProcessFigures> before = figures(target);
-        LoadResult load = generator.run(work.apply(seed()), schedule, length, progress);
-        Map<String, Cost> used = new LinkedHashMap<>();
-        figures(target).forEach((name, after) -> {
-            Duration cpu = after.cpu().minus(before.getOrDefault(name, after).cpu());
-            used.put(name, new Cost(cpu.toMillis() / 1e3, after.residentKib() / 1024));
-        });
+        Measured measured;
+        try (Meter meter = new Meter(target)) {
+            LoadResult load = generator.run(work.apply(seed()), schedule, length, progress);
+            measured = new Measured(load, meter.read(), settled);
+        }
         generator.sample(READ_BACK, seed());
-        return new Measured(load, used);
+        return measured;
     }
 
-    private static Map<String, ProcessFigures> figures(Target target) {
-        Map<String, ProcessFigures> figures = new LinkedHashMap<>();
-        figures.put(GENERATOR, ProcessFigures.of(ProcessHandle.current().pid()));
-        target.processes().forEach((name, pid) -> figures.put(name, ProcessFigures.of(pid)));
-        return figures;
+    /** Whether these are the figures of warm JVMs. */
+    public boolean isWarm() {
+        return usage.isWarm(settled);
     }
 
     private static long seed() {

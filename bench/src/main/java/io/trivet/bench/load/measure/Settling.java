@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * The warm-up before a measurement: repeats its load until the JIT compilers have finished, or the time is up.
  *
  * <p>If the load starves a compiler, the next step runs at a lower rate. A pause would not do: the JVM drops queued methods
- * that are no longer called.
+ * that are no longer called. Servers that were not started here cannot be observed, and get the whole time.
  */
 public final class Settling {
     /** The description of {@code --settle}. */
@@ -74,8 +74,7 @@ public final class Settling {
             seconds += usage.seconds();
             left = limit.minusMillis(Math.round(seconds * 1e3));
             boolean warm = usage.isWarm(false);
-            boolean seesServers = usage.costs().size() > 1;
-            if ((warm && seesServers) || left.compareTo(Duration.ofSeconds(1)) < 0) {
+            if ((warm && usage.seesServers()) || left.compareTo(Duration.ofSeconds(1)) < 0) {
                 String advice = warm ? "" : "; raise --settle";
                 out.printf(Locale.ROOT, "%s, after %.0f s: %s%s%n", name, seconds, usage.verdict(false), advice);
                 return warm;

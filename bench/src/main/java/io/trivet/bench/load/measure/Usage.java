@@ -17,7 +17,7 @@ public record Usage(double seconds, Map<String, Cost> costs) {
     public static final String GENERATOR = "generator";
 
     /** From this share of all CPU time on, the compilers are still at work. */
-    private static final double COMPILING = 0.05;
+    public static final double COMPILING = 0.05;
 
     /** A compiler that waits for a CPU for this share of the time may have a long queue, however little it runs. */
     private static final double STARVED = 0.5;
@@ -63,10 +63,16 @@ public record Usage(double seconds, Map<String, Cost> costs) {
 
     /** Says in one sentence whether the figures are warm, and why. */
     public String verdict(boolean settled) {
-        return (isWarm(settled) ? "warm: " : "NOT WARM: ") + compilers();
+        String warm = seesServers() ? "warm: " : "the generator is warm, the servers are unknown: ";
+        return (isWarm(settled) ? warm : "NOT WARM: ") + compilers();
     }
 
-    String compilers() {
+    /** False for servers that were not started here. */
+    public boolean seesServers() {
+        return costs.keySet().stream().anyMatch(name -> !name.equals(GENERATOR));
+    }
+
+    private String compilers() {
         return String.format(
                 Locale.ROOT,
                 "compilers took %.1f %% of the CPU time (servers %.2f s, generator %.2f s),"

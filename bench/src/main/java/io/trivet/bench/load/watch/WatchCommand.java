@@ -3,7 +3,10 @@ package io.trivet.bench.load.watch;
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.measure.Meter;
+import io.trivet.bench.load.measure.Settling;
 import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.measure.Usage;
 import io.trivet.bench.load.system.EtcdTarget;
 import io.trivet.bench.load.system.TrivetCluster;
 import io.trivet.bench.load.watch.WatchRun.Result;
@@ -13,8 +16,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +51,8 @@ public final class WatchCommand extends Measurement {
     @Option(
             names = "--settle",
             paramLabel = "0..3600",
-            description = "how many seconds each system serves before the first round")
-    private Duration settle = Duration.ofSeconds(60);
+            description = Settling.HELP)
+    private Duration settle = Duration.ofSeconds(180);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
     private int rounds = 5;
@@ -58,10 +63,12 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(3);
 
+    private final Set<Watchable> settled = new HashSet<>();
+
     /** What was measured of a system with some watchers, one result a round. */
-    private record Figures(List<Result> fullSpeed, List<Result> fixedRate) {
+    private record Figures(List<Result> fullSpeed, List<Result> fixedRate, List<Usage> usage) {
         Figures() {
-            this(new ArrayList<>(), new ArrayList<>());
+            this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         }
     }
 
@@ -93,14 +100,11 @@ public final class WatchCommand extends Measurement {
 
     private void settle(Watchable system) {
         system.target().awaitReady();
-        warmUp(system, SETTLING_WATCHERS, settle);
-        system.target().send(Signal.STOP);
-    }
-
-    private void warmUp(Watchable system, int watchers, Duration length) {
-        if (!length.isZero()) {
-            measure(system, watchers, length, 0);
+        Settling.Load load = (time, sets) -> measure(system, SETTLING_WATCHERS, time, sets).eventsPerSecond() / SETTLING_WATCHERS;
+        if (new Settling(system.target().name(), settle, out).under(system.target(), load)) {
+            settled.add(system);
         }
+        system.target().send(Signal.STOP);
     }
 
     private void compare(List<Watchable> systems, int watchers) {
@@ -111,7 +115,7 @@ public final class WatchCommand extends Measurement {
             }
         }
         for (int i = 0; i < systems.size(); i++) {
-            print(systems.get(i).target().name(), watchers, figures.get(i));
+            print(systems.get(i), watchers, figures.get(i));
         }
         if (systems.size() > 1) {
             List<Double> ratios = new ArrayList<>();
@@ -127,11 +131,16 @@ public final class WatchCommand extends Measurement {
     private void measure(Watchable system, int watchers, Figures figures) {
         system.target().send(Signal.CONT);
         system.target().awaitReady();
-        warmUp(system, watchers, warmUp);
-        Result fullSpeed = measure(system, watchers, length, 0);
-        figures.fullSpeed().add(fullSpeed);
-        if (fullSpeed.eventsPerSecond() > (double) rate * watchers) {
-            figures.fixedRate().add(measure(system, watchers, length, rate));
+        if (!warmUp.isZero()) {
+            measure(system, watchers, warmUp, 0);
+        }
+        try (Meter meter = new Meter(system.target())) {
+            Result fullSpeed = measure(system, watchers, length, 0);
+            figures.fullSpeed().add(fullSpeed);
+            if (fullSpeed.eventsPerSecond() > (double) rate * watchers) {
+                figures.fixedRate().add(measure(system, watchers, length, rate));
+            }
+            figures.usage().add(meter.read());
         }
         system.target().send(Signal.STOP);
     }
@@ -142,7 +151,7 @@ public final class WatchCommand extends Measurement {
         }
     }
 
-    private void print(String system, int watchers, Figures figures) {
+    private void print(Watchable system, int watchers, Figures figures) {
         String delay = figures.fixedRate().size() < rounds
                 ? "too slow"
                 : spread("%.2f", figures.fixedRate(), Result::p50) + " ms, p99 "
@@ -150,11 +159,13 @@ public final class WatchCommand extends Measurement {
         out.printf(
                 Locale.ROOT,
                 "%-7s %,d watchers: %s events a second; from answer to event at %,d sets a second: %s%n",
-                system,
+                system.target().name(),
                 watchers,
                 spread("%,.0f", figures.fullSpeed(), Result::eventsPerSecond),
                 rate,
                 delay);
+        Usage usage = Usage.sum(figures.usage());
+        out.printf(Locale.ROOT, "        peak memory of a node %d MiB; %s%n", usage.servers().peakMib(), usage.verdict(settled.contains(system)));
     }
 
     private static String spread(String number, List<Result> results, ToDoubleFunction<Result> figure) {
@@ -165,7 +176,7 @@ public final class WatchCommand extends Measurement {
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "trivet%s: %s watchers, values of %,d bytes, rounds: %d of %d s and %d s before, and %d s before the first",
+                "trivet%s: %s watchers, values of %,d bytes, rounds: %d of %d s and %d s before, and up to %d s before the first",
                 peer != null ? ", etcd" : "",
                 watchers.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                 valueBytes,

@@ -13,7 +13,7 @@ class CompareOptionsTest {
     void when_nothingIsSaid_then_defaultsApply() {
         assertEquals(
                 "trivet: set, get, mixed by 64 clients, 100,000 keys, values of 256 bytes,"
-                        + " rounds: 5 of 10 s after 3 s, and 60 s before the first",
+                        + " rounds: 5 of 10 s after 3 s, and up to 180 s before the first",
                 CommandLines.parse(new CompareCommand()).describe());
     }
 
@@ -25,7 +25,7 @@ class CompareOptionsTest {
                         .split(" "));
         assertEquals(
                 "trivet, etcd, zookeeper: cas by 1, 8 clients, 100,000 keys, values of 256 bytes,"
-                        + " rounds: 2 of 4 s after 0 s, and 120 s before the first",
+                        + " rounds: 2 of 4 s after 0 s, and up to 120 s before the first",
                 options.describe());
     }
 }

@@ -2,6 +2,7 @@ package io.trivet.bench.load.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.bench.load.compare.Comparison.Compilers;
 import io.trivet.bench.load.compare.Comparison.Figures;
 import io.trivet.bench.load.measure.Spread;
 import java.util.List;
@@ -16,7 +17,7 @@ class ComparisonTest {
     private final Comparison comparison = new Comparison();
 
     private static Figures figures(double throughput, double p99) {
-        return new Figures(throughput, 1, p99, 0, 20, 300, 250);
+        return new Figures(throughput, 1, p99, 0, 20, 300, 250, 260, new Compilers(1, 3, 0.01, true));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.bench.load.compare.Comparison.Compilers;
 import io.trivet.bench.load.compare.Comparison.Figures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class ReportTest {
     }
 
     private static Figures figures(double throughput, double p99) {
-        return new Figures(throughput, 1, p99, 0, 20, 300, 250);
+        return new Figures(throughput, 1, p99, 0, 20, 300, 250, 260, new Compilers(1, 3, 0.01, true));
     }
 
     @Test
@@ -61,6 +62,7 @@ class ReportTest {
                 new ObjectMapper().readTree(folder.resolve("result.json").toFile());
         JsonNode second = json.path("get, 64 clients").path(1);
         assertEquals(6_000, second.path("trivet, HTTP").path("throughput").asDouble());
+        assertEquals(3, second.at("/trivet, HTTP/compilers/serverMicros").asDouble());
         assertEquals(900, json.path("syncs_a_second").path(0).asDouble());
         assertEquals(0, json.path("violations").size());
     }
