@@ -34,17 +34,17 @@ public final class ApiServer implements AutoCloseable {
         Tool.project(LIMIT, "openssl", "genrsa", "-out", key).checked();
         Path users = Files.writeString(directory.resolve("users.csv"), token + ",bench,bench,system:masters\n");
         List<String> command = new ArrayList<>(List.of(
-                        COMMAND,
-                        store.stream().map(URI::toString).collect(Collectors.joining(",", "--etcd-servers=", "")),
-                        "--advertise-address=127.0.0.1",
-                        "--bind-address=127.0.0.1",
-                        "--cert-dir=" + directory,
-                        "--endpoint-reconciler-type=none", // the default refuses a loopback address
-                        "--secure-port=" + port,
-                        "--service-account-issuer=bench",
-                        "--service-account-key-file=" + key,
-                        "--service-account-signing-key-file=" + key,
-                        "--token-auth-file=" + users));
+                COMMAND,
+                store.stream().map(URI::toString).collect(Collectors.joining(",", "--etcd-servers=", "")),
+                "--advertise-address=127.0.0.1",
+                "--bind-address=127.0.0.1",
+                "--cert-dir=" + directory,
+                "--endpoint-reconciler-type=none", // the default refuses a loopback address
+                "--secure-port=" + port,
+                "--service-account-issuer=bench",
+                "--service-account-key-file=" + key,
+                "--service-account-signing-key-file=" + key,
+                "--token-auth-file=" + users));
         if (tls != null) {
             command.addAll(tls.apiServerOptions());
         }

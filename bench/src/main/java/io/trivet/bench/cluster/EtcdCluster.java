@@ -42,7 +42,11 @@ public final class EtcdCluster implements FailingCluster {
     private final @Nullable KubeadmCertificates tls;
     private final ProcessGroup processes = new ProcessGroup("etcd");
 
-    private EtcdCluster(Path folder, List<NodeAddress> members, @Nullable Namespaces namespaces, @Nullable KubeadmCertificates tls) {
+    private EtcdCluster(
+            Path folder,
+            List<NodeAddress> members,
+            @Nullable Namespaces namespaces,
+            @Nullable KubeadmCertificates tls) {
         this.folder = folder;
         this.members = members;
         this.namespaces = namespaces;

@@ -24,13 +24,18 @@ final class Summary {
             text.format("%,d calls were due and could not be sent in time: the rate is too high%n", load.unsent());
         }
         load.errors().forEach((code, times) -> text.format("error %-26s %,d%n", code, times));
-        measured.usage().costs()
+        measured.usage()
+                .costs()
                 .forEach((name, cost) -> text.format(
                         "%-10s %6.2f s of CPU, %.0f us a call, %d MiB resident, %d at its peak; compilers %.2f s (C1 %.2f, C2 %.2f)%n",
                         name,
                         cost.cpuSeconds(),
                         cost.cpuSeconds() * 1e6 / Math.max(1, load.answered()),
-                        cost.residentMib(), cost.peakMib(), cost.compilerSeconds(), cost.c1Seconds(), cost.c2Seconds()));
+                        cost.residentMib(),
+                        cost.peakMib(),
+                        cost.compilerSeconds(),
+                        cost.c1Seconds(),
+                        cost.c2Seconds()));
         text.format("%s%n", measured.usage().verdict(measured.settled()));
         return text.toString();
     }

@@ -7,12 +7,21 @@ import io.trivet.bench.load.measure.Cost;
 import io.trivet.bench.load.measure.Meter;
 import io.trivet.bench.load.measure.Usage;
 import io.trivet.bench.load.system.GrpcTarget;
+import io.trivet.testing.Poll;
+import io.trivet.torture.client.KvClient;
 import io.trivet.torture.cluster.Signal;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,14 +32,18 @@ import org.jspecify.annotations.Nullable;
 final class ControlPlane implements AutoCloseable {
     private static final int IN_PARALLEL = 3_000;
     private static final int ONE_BY_ONE = 500;
+    private static final int DELETIONS = 500;
     private static final int LISTS = 10;
+    private static final Duration CLEANUP = Duration.ofMinutes(1);
     private static final String PATH = "/api/v1/namespaces/default/configmaps";
+    private static final String KEYS = "/registry/configmaps/default";
     private static final String OBJECT =
             "{\"metadata\":{\"generateName\":\"bench-\"},\"data\":{\"value\":\"" + "v".repeat(1_000) + "\"}}";
 
     private final GrpcTarget store;
     private final ApiServer server;
     private final PrintStream out;
+    private final HttpClient http = KvClient.httpClient(Runnable::run);
 
     /** What each step of a turn took, in their order. */
     record Turn(Map<String, Usage> steps) {
@@ -59,12 +72,15 @@ final class ControlPlane implements AutoCloseable {
         Signal.CONT.send(server.pid());
         server.awaitReady();
         Map<String, Usage> steps = new LinkedHashMap<>();
-        steps.put("create, 8 clients", time(IN_PARALLEL, "--json", OBJECT, "--parallel", "--parallel-max", "8"));
-        steps.put("create, 1 client", time(ONE_BY_ONE, "--json", OBJECT));
+        steps.put("create, 8 clients", time(PATH, IN_PARALLEL, "--json", OBJECT, "--parallel", "--parallel-max", "8"));
+        steps.put("create, 1 client", time(PATH, ONE_BY_ONE, "--json", OBJECT));
         requireObjects(IN_PARALLEL + ONE_BY_ONE);
-        steps.put("list all", time(LISTS));
-        steps.put("delete all", time(1, "--request", "DELETE"));
-        requireObjects(0);
+        steps.put("list all", time(PATH, LISTS));
+        steps.put("delete " + DELETIONS, time(PATH + "?limit=" + DELETIONS, 1, "--request", "DELETE"));
+        requireObjects(IN_PARALLEL + ONE_BY_ONE - DELETIONS);
+        deleteInStore();
+        // The API server's cache lags: it takes a revision's first event for the whole revision.
+        Poll.until(store.name() + " has no objects", CLEANUP, () -> objects() == 0);
         Signal.STOP.send(server.pid());
         store.send(Signal.STOP);
         steps.forEach((step, usage) -> print(label, step, usage));
@@ -77,16 +93,39 @@ final class ControlPlane implements AutoCloseable {
         store.close();
     }
 
-    private Usage time(int requests, String... options) {
+    private Usage time(String path, int requests, String... options) {
         try (Meter meter = new Meter(store, server.pid())) {
-            Tool run = server.request(PATH, requests, options).checked();
+            Tool run = server.request(path, requests, options).checked();
             return new Usage(run.took().toNanos() / 1e9, meter.read().costs());
         }
     }
 
-    private void requireObjects(int expected) {
+    /** The API server deletes one object at a time, which would take most of a turn. */
+    private void deleteInStore() {
+        Map<String, byte[]> range = Map.of(
+                "key",
+                (KEYS + "/").getBytes(StandardCharsets.UTF_8),
+                "range_end",
+                (KEYS + "0").getBytes(StandardCharsets.UTF_8));
+        HttpRequest request = HttpRequest.newBuilder(store.member(0).resolve("/v3/kv/deleterange"))
+                .timeout(CLEANUP)
+                .POST(BodyPublishers.ofString(Unchecked.get(() -> new ObjectMapper().writeValueAsString(range))))
+                .build();
+        HttpResponse<String> response = Unchecked.get(() -> http.send(request, BodyHandlers.ofString()));
+        if (response.statusCode() != 200) {
+            throw new IllegalStateException(store.name() + " did not delete the objects: " + response.body());
+        }
+    }
+
+    private int objects() {
         String list = server.request(PATH, 1).checked().output();
-        int found = Unchecked.get(() -> new ObjectMapper().readTree(list)).path("items").size();
+        return Unchecked.get(() -> new ObjectMapper().readTree(list))
+                .path("items")
+                .size();
+    }
+
+    private void requireObjects(int expected) {
+        int found = objects();
         if (found != expected) {
             throw new IllegalStateException(store.name() + " has " + found + " objects, not " + expected);
         }

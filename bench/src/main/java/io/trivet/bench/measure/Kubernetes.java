@@ -45,7 +45,7 @@ final class Kubernetes implements ToolCommand {
     private int starts = 1;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
-    private Duration settle = Duration.ofSeconds(150);
+    private Duration settle = Duration.ofSeconds(120);
 
     @Option(names = "--rounds", paramLabel = "0..100", description = "how many warm turns; 0 also skips the warm-up")
     private int rounds = 3;
@@ -88,7 +88,8 @@ final class Kubernetes implements ToolCommand {
         if (rounds == 0) {
             return;
         }
-        boolean settled = new Settling("trivet", settle, out).inTurns(() -> trivet.turn("warm-up").usage());
+        boolean settled = new Settling("trivet", settle, out)
+                .inTurns(() -> trivet.turn("warm-up").usage());
         List<Round> warm = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             warm.add(new Round(trivet.turn("round " + round), etcd.turn("round " + round)));
@@ -126,6 +127,7 @@ final class Kubernetes implements ToolCommand {
     }
 
     private static String spread(List<Round> rounds, ToDoubleFunction<Round> figure) {
-        return Spread.of(rounds.stream().map(figure::applyAsDouble).toList()).toString("%.2f");
+        Spread spread = Spread.of(rounds.stream().map(figure::applyAsDouble).toList());
+        return rounds.size() == 1 ? String.format(Locale.ROOT, "%.2f", spread.median()) : spread.toString("%.2f");
     }
 }

@@ -69,10 +69,7 @@ public final class CompareCommand extends Measurement {
             description = "how many keys of 16 bytes, preloaded and chosen uniformly")
     private int keys = 100_000;
 
-    @Option(
-            names = "--settle",
-            paramLabel = "0..3600",
-            description = Settling.HELP + "; the workloads share them")
+    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP + "; the workloads share them")
     private Duration settle = Duration.ofSeconds(180);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
@@ -166,7 +163,9 @@ public final class CompareCommand extends Measurement {
     }
 
     private List<Contender> contenders(Contest contest) {
-        return contenders.stream().filter(contender -> contest.includes(contender.target())).toList();
+        return contenders.stream()
+                .filter(contender -> contest.includes(contender.target()))
+                .toList();
     }
 
     private boolean byGrpc() {

@@ -48,8 +48,8 @@ final class Comparison {
             double generatorMicros,
             double serverMicros,
             long residentMib,
- long peakMib,
- Compilers compilers) {
+            long peakMib,
+            Compilers compilers) {
 
         static Figures of(Measured measured) {
             double answered = Math.max(1, measured.load().answered());
@@ -64,8 +64,13 @@ final class Comparison {
                             .sum(),
                     generator.cpuSeconds() * 1e6 / answered,
                     servers.cpuSeconds() * 1e6 / answered,
- servers.residentMib(), servers.peakMib(),
- new Compilers(generator.compilerSeconds() * 1e6 / answered, servers.compilerSeconds() * 1e6 / answered, measured.usage().compilerShare(), measured.isWarm()));
+                    servers.residentMib(),
+                    servers.peakMib(),
+                    new Compilers(
+                            generator.compilerSeconds() * 1e6 / answered,
+                            servers.compilerSeconds() * 1e6 / answered,
+                            measured.usage().compilerShare(),
+                            measured.isWarm()));
         }
 
         /** How many processors the generator kept busy. */

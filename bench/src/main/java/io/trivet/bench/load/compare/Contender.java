@@ -103,7 +103,8 @@ final class Contender implements AutoCloseable {
         turn(contest, byGrpc, (name, generator) -> {
             boolean warm = settled.contains(Map.entry(contest, name));
             Schedule schedule = Schedule.closedLoop();
-            measured.put(name, Measured.of(target, generator, work(contest), schedule, warm, warmUp, length, second -> {}));
+            measured.put(
+                    name, Measured.of(target, generator, work(contest), schedule, warm, warmUp, length, second -> {}));
         });
         return measured;
     }

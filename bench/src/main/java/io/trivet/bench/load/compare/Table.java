@@ -36,7 +36,17 @@ final class Table {
     private void figures(Contest contest, Comparison comparison) {
         text.format(
                 "%n%-26s %26s %9s %9s %8s %9s %9s %9s %9s %9s %9s%n",
-                contest, "answers a second", "p50, ms", "p99, ms", "failed", "us client", "of it JIT", "us server", "of it JIT", "MiB node", "MiB peak");
+                contest,
+                "answers a second",
+                "p50, ms",
+                "p99, ms",
+                "failed",
+                "us client",
+                "of it JIT",
+                "us server",
+                "of it JIT",
+                "MiB node",
+                "MiB peak");
         comparison
                 .spreads(Figures::throughput)
                 .forEach((name, throughput) -> text.format(
@@ -47,11 +57,11 @@ final class Table {
                         median(comparison, name, Figures::p99),
                         median(comparison, name, Figures::failed),
                         median(comparison, name, Figures::generatorMicros),
-median(comparison, name, figures -> figures.compilers().generatorMicros()),
+                        median(comparison, name, figures -> figures.compilers().generatorMicros()),
                         median(comparison, name, Figures::serverMicros),
-median(comparison, name, figures -> figures.compilers().serverMicros()),
+                        median(comparison, name, figures -> figures.compilers().serverMicros()),
                         median(comparison, name, Figures::residentMib),
-spread(comparison, name, Figures::peakMib).most()));
+                        spread(comparison, name, Figures::peakMib).most()));
         warnOfCompilers(comparison);
         comparison.spreads(Figures::generatorProcessors).forEach((name, processors) -> {
             if (processors.median() >= BUSY_GENERATOR) {
@@ -71,7 +81,10 @@ spread(comparison, name, Figures::peakMib).most()));
             if (cold > 0) {
                 text.format(
                         "  NOT WARM in %d of %d rounds: %s; compilers took %s %% of the CPU time%s%n",
-                        cold, comparison.rounds().size(), name, percent.toString("%.1f"),
+                        cold,
+                        comparison.rounds().size(),
+                        name,
+                        percent.toString("%.1f"),
                         percent.most() < 100 * Usage.COMPILING ? ", but were starved" : "");
             }
         });

@@ -64,10 +64,7 @@ public final class LargeCommand extends Measurement {
             description = "how many updates, with compactions between, end the run; as many as objects by default")
     private int churn = -1;
 
-    @Option(
-            names = "--settle",
-            paramLabel = "0..3600",
-            description = Settling.HELP + "; it uses few objects")
+    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP + "; it uses few objects")
     private Duration settle = Duration.ofSeconds(180);
 
     @Option(names = "--rounds", paramLabel = "1..100", description = "in how many turns each system does each phase")

@@ -16,7 +16,19 @@ final class LargeTable {
     private LargeTable() {}
 
     static String head() {
-        return line("", "", "calls a second", "p50, ms", "p99, ms", "failed", "written / sent", "MiB node", "MiB peak", "JIT s nodes, client", "JIT %", "");
+        return line(
+                "",
+                "",
+                "calls a second",
+                "p50, ms",
+                "p99, ms",
+                "failed",
+                "written / sent",
+                "MiB node",
+                "MiB peak",
+                "JIT s nodes, client",
+                "JIT %",
+                "");
     }
 
     /**
@@ -36,7 +48,8 @@ final class LargeTable {
                 ratios.add(rate(all.get(0).get(turn)) / rate(all.get(peer).get(turn)));
             }
             String name = systems.get(0) + " / " + systems.get(peer);
-            text.append(line(phase.label(), name, Spread.of(ratios).toString("%.2f"), "", "", "", "", "", "", "", "", ""));
+            text.append(
+                    line(phase.label(), name, Spread.of(ratios).toString("%.2f"), "", "", "", "", "", "", "", "", ""));
         }
         return text.toString();
     }
@@ -59,10 +72,11 @@ final class LargeTable {
                 turns.stream().mapToLong(turn -> turn.calls().failed()).sum(),
                 sent == 0 || written == 0 ? "-" : number("%.2f", (double) written / sent),
                 seen ? nodes.residentMib() : "-",
- seen ? nodes.peakMib() : "-",
- (seen ? number("%.2f", nodes.compilerSeconds()) : "-") + number(", %.2f", usage.generator().compilerSeconds()),
- number("%.1f", 100 * usage.compilerShare()),
- usage.isWarm(settled) ? "" : "NOT WARM");
+                seen ? nodes.peakMib() : "-",
+                (seen ? number("%.2f", nodes.compilerSeconds()) : "-")
+                        + number(", %.2f", usage.generator().compilerSeconds()),
+                number("%.1f", 100 * usage.compilerShare()),
+                usage.isWarm(settled) ? "" : "NOT WARM");
     }
 
     private static double rate(Figures turn) {

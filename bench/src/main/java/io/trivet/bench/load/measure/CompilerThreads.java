@@ -69,7 +69,8 @@ final class CompilerThreads {
     double cpuSeconds(String name) {
         long ticks = compilers.values().stream()
                 .filter(compiler -> compiler.last().name().equals(name))
-                .mapToLong(compiler -> compiler.last().ticks() - compiler.first().ticks())
+                .mapToLong(
+                        compiler -> compiler.last().ticks() - compiler.first().ticks())
                 .sum();
         return ticks / TICKS_PER_SECOND;
     }
@@ -94,7 +95,8 @@ final class CompilerThreads {
         Sample born = new Sample(nanos, name, false, 0, 0);
         Compiler known = compilers.getOrDefault(id, new Compiler(born, born, 0));
         String[] schedule = read(id, "schedstat").split(" ", -1);
-        long waitNanos = schedule.length > 1 ? Long.parseLong(schedule[1]) : known.last().waitNanos();
+        long waitNanos =
+                schedule.length > 1 ? Long.parseLong(schedule[1]) : known.last().waitNanos();
         compilers.put(id, known.with(new Sample(nanos, name, fields[0].equals("R"), ticks, waitNanos)));
     }
 

@@ -29,7 +29,9 @@ public final class TrivetCluster extends TrivetEndpoints {
     private final HttpClient http = KvClient.httpClient(Runnable::run);
 
     private TrivetCluster(LocalCluster cluster, String scheme) {
-        super(cluster.nodes().stream().map(node -> URI.create(scheme + node.http().getAuthority())).toList());
+        super(cluster.nodes().stream()
+                .map(node -> URI.create(scheme + node.http().getAuthority()))
+                .toList());
         this.cluster = cluster;
     }
 
@@ -88,7 +90,8 @@ public final class TrivetCluster extends TrivetEndpoints {
     @Override
     public void awaitReady() {
         awaitEach("is ready", KvClient::ready);
-        awaitEach("answers a read", client -> ANSWERED.contains(client.get("any").status()));
+        awaitEach(
+                "answers a read", client -> ANSWERED.contains(client.get("any").status()));
     }
 
     private void awaitEach(String what, Predicate<KvClient> done) {

@@ -48,10 +48,7 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..65536", description = "bytes of a value")
     private int valueBytes = 256;
 
-    @Option(
-            names = "--settle",
-            paramLabel = "0..3600",
-            description = Settling.HELP)
+    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
     private Duration settle = Duration.ofSeconds(180);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
@@ -100,7 +97,8 @@ public final class WatchCommand extends Measurement {
 
     private void settle(Watchable system) {
         system.target().awaitReady();
-        Settling.Load load = (time, sets) -> measure(system, SETTLING_WATCHERS, time, sets).eventsPerSecond() / SETTLING_WATCHERS;
+        Settling.Load load =
+                (time, sets) -> measure(system, SETTLING_WATCHERS, time, sets).eventsPerSecond() / SETTLING_WATCHERS;
         if (new Settling(system.target().name(), settle, out).under(system.target(), load)) {
             settled.add(system);
         }
@@ -165,7 +163,11 @@ public final class WatchCommand extends Measurement {
                 rate,
                 delay);
         Usage usage = Usage.sum(figures.usage());
-        out.printf(Locale.ROOT, "        peak memory of a node %d MiB; %s%n", usage.servers().peakMib(), usage.verdict(settled.contains(system)));
+        out.printf(
+                Locale.ROOT,
+                "        peak memory of a node %d MiB; %s%n",
+                usage.servers().peakMib(),
+                usage.verdict(settled.contains(system)));
     }
 
     private static String spread(String number, List<Result> results, ToDoubleFunction<Result> figure) {

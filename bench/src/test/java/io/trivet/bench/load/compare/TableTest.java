@@ -24,7 +24,8 @@ class TableTest {
         }
         String table = Table.of(Map.of(new Contest("set", 3), comparison), new Spread(1, 1, 1));
         assertEquals(
-                List.of("  NOT WARM in 1 of 2 rounds: trivet, gRPC; compilers took 16.0 (1.0 to 31.0) % of the CPU time"),
+                List.of(
+                        "  NOT WARM in 1 of 2 rounds: trivet, gRPC; compilers took 16.0 (1.0 to 31.0) % of the CPU time"),
                 table.lines().filter(line -> line.contains("WARM")).toList());
     }
 

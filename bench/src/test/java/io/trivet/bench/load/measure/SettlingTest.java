@@ -42,7 +42,8 @@ class SettlingTest {
 
     @Test
     void when_aCompilerIsStarved_then_aSlowerStepDecides() {
-        assertTrue(settle(60, List.of(step(STARVED, QUIET), step(COMPILING, QUIET), step(STARVED, QUIET), step(QUIET, QUIET))));
+        assertTrue(settle(
+                60, List.of(step(STARVED, QUIET), step(COMPILING, QUIET), step(STARVED, QUIET), step(QUIET, QUIET))));
         assertEquals(List.of(0, 250, 0, 250), rates);
     }
 
