@@ -48,7 +48,7 @@ record Report(String what, Measured measured, List<String> violations) {
         load.latencies().forEach((kind, of) -> latency.set(kind.name().toLowerCase(Locale.ROOT), percentiles(of)));
         root.set("costs", JSON.valueToTree(measured.usage().costs()));
         root.put("compiler_share", measured.usage().compilerShare());
-        root.put("warm", measured.isWarm());
+        root.put("warm", measured.usage().isWarm());
         root.set("timeline", JSON.valueToTree(load.timeline()));
         return root;
     }

@@ -110,9 +110,8 @@ final class RunCommand extends Measurement {
             LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
             out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
             LongFunction<Work> work = seed -> Work.random(mix, keys, seed);
-            boolean settled =
-                    new Settling(target.name(), settle, out).under(target, Measured.load(generator, work, schedule()));
-            measured = Measured.of(target, generator, work, schedule(), settled, warmUp, length, this::show);
+            new Settling(target.name(), settle, out).under(target, Measured.load(generator, work, schedule()));
+            measured = Measured.of(target, generator, work, schedule(), warmUp, length, this::show);
         }
         out.print(Summary.of(measured));
         List<String> violations = ledger.violations();

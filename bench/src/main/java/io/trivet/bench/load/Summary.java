@@ -36,7 +36,7 @@ final class Summary {
                         cost.compilerSeconds(),
                         cost.c1Seconds(),
                         cost.c2Seconds()));
-        text.format("%s%n", measured.usage().verdict(measured.settled()));
+        text.format("%s%n", measured.usage().verdict());
         return text.toString();
     }
 

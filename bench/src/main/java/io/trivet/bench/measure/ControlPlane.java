@@ -33,6 +33,7 @@ final class ControlPlane implements AutoCloseable {
     private static final int IN_PARALLEL = 3_000;
     private static final int ONE_BY_ONE = 500;
     private static final int DELETIONS = 500;
+    static final int WRITES_PER_TURN = IN_PARALLEL + ONE_BY_ONE + DELETIONS;
     private static final int LISTS = 10;
     private static final Duration CLEANUP = Duration.ofMinutes(1);
     private static final String PATH = "/api/v1/namespaces/default/configmaps";
@@ -135,7 +136,7 @@ final class ControlPlane implements AutoCloseable {
         Cost nodes = usage.servers();
         out.printf(
                 Locale.ROOT,
-                "  %-8s %-6s %-18s %6.2f s   store %6.2f s of CPU (C1 %5.2f, C2 %5.2f, waited %5.2f)"
+                "  %-8s %-6s %-18s %6.2f s   store %6.2f s of CPU (C1 %5.2f, C2 %5.2f)"
                         + "   API server %5.2f s   peak %d MiB%n",
                 label,
                 store.name(),
@@ -144,7 +145,6 @@ final class ControlPlane implements AutoCloseable {
                 nodes.cpuSeconds(),
                 nodes.c1Seconds(),
                 nodes.c2Seconds(),
-                nodes.compilerWaitSeconds(),
                 usage.generator().cpuSeconds(),
                 nodes.peakMib());
     }

@@ -34,6 +34,8 @@ import picocli.CommandLine.Option;
         name = "bench/measure Kubernetes",
         description = "Needs kube-apiserver 1.32 or newer, etcd, openssl and curl. A ratio above 1 favours Trivet.")
 final class Kubernetes implements ToolCommand {
+    /** After so many calls, {@code bin/trivet} gives a method the second compiler. Each node gets its share of the requests. */
+    private static final int CALLS_BEFORE_C2 = 1 << 15;
 
     @Option(names = "--nodes", paramLabel = "1..7", description = "how many nodes, and members of etcd")
     private int nodes = 3;
@@ -45,7 +47,7 @@ final class Kubernetes implements ToolCommand {
     private int starts = 1;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
-    private Duration settle = Duration.ofSeconds(120);
+    private Duration settle = Duration.ofSeconds(900);
 
     @Option(names = "--rounds", paramLabel = "0..100", description = "how many warm turns; 0 also skips the warm-up")
     private int rounds = 3;
@@ -89,14 +91,16 @@ final class Kubernetes implements ToolCommand {
             return;
         }
         boolean settled = new Settling("trivet", settle, out)
-                .inTurns(() -> trivet.turn("warm-up").usage());
+                .inTurns(
+                        nodes * CALLS_BEFORE_C2 / ControlPlane.WRITES_PER_TURN,
+                        () -> trivet.turn("warm-up").usage());
         List<Round> warm = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             warm.add(new Round(trivet.turn("round " + round), etcd.turn("round " + round)));
         }
         Usage usage = usage(warm, Round::trivet);
-        print(out, usage.isWarm(settled) ? "warm" : "NOT WARM", warm);
-        out.println(usage.verdict(settled));
+        print(out, settled && usage.isWarm() ? "warm" : "NOT WARM", warm);
+        out.println(settled ? usage.verdict() : "NOT WARM: the warm-up was too short");
     }
 
     private static void print(PrintStream out, String label, List<Round> rounds) {

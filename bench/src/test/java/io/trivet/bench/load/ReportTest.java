@@ -40,7 +40,7 @@ class ReportTest {
                 Map.of("no_leader", 3L),
                 7,
                 List.of(new Second(1, 40, 3, 10, 20, 30), new Second(2, 60, 0, 11, 21, 31)));
-        return new Measured(load, new Usage(2, Map.of("node1", new Cost(0.5, 0.05, 0.2, 0, 200, 230))), true);
+        return new Measured(load, new Usage(2, Map.of("node1", new Cost(0.5, 0.05, 0.2, 200, 230))));
     }
 
     @Test

@@ -70,7 +70,7 @@ final class Comparison {
                             generator.compilerSeconds() * 1e6 / answered,
                             servers.compilerSeconds() * 1e6 / answered,
                             measured.usage().compilerShare(),
-                            measured.isWarm()));
+                            measured.usage().isWarm()));
         }
 
         /** How many processors the generator kept busy. */

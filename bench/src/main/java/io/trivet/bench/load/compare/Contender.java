@@ -15,11 +15,9 @@ import io.trivet.torture.cluster.Signal;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
@@ -40,9 +38,6 @@ final class Contender implements AutoCloseable {
     private final Target target;
     private final Keyspace usual;
     private final Map<Keyspace, Ledger> ledgers = new LinkedHashMap<>();
-
-    /** The contests and interfaces for which the compilers have finished. */
-    private final Set<Map.Entry<Contest, String>> settled = new HashSet<>();
 
     /**
      * Takes a system whose processes are running.
@@ -90,10 +85,8 @@ final class Contender implements AutoCloseable {
     /** Warms up each of its interfaces for at most {@code limit}, gRPC only if asked to. */
     void settle(Contest contest, boolean byGrpc, Duration limit, PrintStream out) {
         turn(contest, byGrpc, (name, generator) -> {
-            Settling.Load load = Measured.load(generator, work(contest), Schedule.closedLoop());
-            if (new Settling("  " + contest + ": " + name, limit, out).under(target, load)) {
-                settled.add(Map.entry(contest, name));
-            }
+            Settling settling = new Settling("  " + contest + ": " + name, limit, out);
+            settling.under(target, Measured.load(generator, work(contest), Schedule.closedLoop()));
         });
     }
 
@@ -101,10 +94,8 @@ final class Contender implements AutoCloseable {
     Map<String, Measured> measure(Contest contest, boolean byGrpc, Duration warmUp, Duration length) {
         Map<String, Measured> measured = new TreeMap<>();
         turn(contest, byGrpc, (name, generator) -> {
-            boolean warm = settled.contains(Map.entry(contest, name));
             Schedule schedule = Schedule.closedLoop();
-            measured.put(
-                    name, Measured.of(target, generator, work(contest), schedule, warm, warmUp, length, second -> {}));
+            measured.put(name, Measured.of(target, generator, work(contest), schedule, warmUp, length, second -> {}));
         });
         return measured;
     }

@@ -2,7 +2,6 @@ package io.trivet.bench.load.compare;
 
 import io.trivet.bench.load.compare.Comparison.Figures;
 import io.trivet.bench.load.measure.Spread;
-import io.trivet.bench.load.measure.Usage;
 import java.util.Formatter;
 import java.util.Locale;
 import java.util.Map;
@@ -80,12 +79,8 @@ final class Table {
                     .count();
             if (cold > 0) {
                 text.format(
-                        "  NOT WARM in %d of %d rounds: %s; compilers took %s %% of the CPU time%s%n",
-                        cold,
-                        comparison.rounds().size(),
-                        name,
-                        percent.toString("%.1f"),
-                        percent.most() < 100 * Usage.COMPILING ? ", but were starved" : "");
+                        "  NOT WARM in %d of %d rounds: %s; compilers took %s %% of the CPU time%n",
+                        cold, comparison.rounds().size(), name, percent.toString("%.1f"));
             }
         });
     }

@@ -38,11 +38,6 @@ public final class Generator implements AutoCloseable {
         }
     }
 
-    /** How many clients it has. */
-    public int clients() {
-        return clients.size();
-    }
-
     /**
      * Writes every key, as fast as possible.
      *

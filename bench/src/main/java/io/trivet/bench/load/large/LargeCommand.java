@@ -23,12 +23,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -83,7 +81,6 @@ public final class LargeCommand extends Measurement {
 
     private final List<Target> targets = new ArrayList<>();
     private final Map<Target, LargeStore> stores = new LinkedHashMap<>();
-    private final Set<String> settled = new HashSet<>();
 
     @Override
     public void complete() {
@@ -126,9 +123,7 @@ public final class LargeCommand extends Measurement {
     private void enter(GrpcTarget target, EventLoop loop) {
         targets.add(target);
         target.awaitReady();
-        if (new Settling(target.name(), settle, out).inTurns(() -> allPhases(target, loop))) {
-            settled.add(target.name());
-        }
+        new Settling(target.name(), settle, out).inTurns(1, () -> allPhases(target, loop));
         stores.put(target, new LargeStore(target, new Plan(objects, valueBytes, churn, rounds, length), loop));
         send(Signal.STOP, target);
     }
@@ -154,7 +149,7 @@ public final class LargeCommand extends Measurement {
                 send(Signal.STOP, target);
             }
         }
-        out.print(LargeTable.of(phase, turns, settled));
+        out.print(LargeTable.of(phase, turns));
     }
 
     /** A lone system is never frozen. */

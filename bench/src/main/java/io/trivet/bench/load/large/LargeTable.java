@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.HdrHistogram.Histogram;
 
 /** The figures of one phase, as lines of text. Rates and ratios are the median of the turns, with the least and the most. Stateless. */
@@ -31,15 +30,10 @@ final class LargeTable {
                 "");
     }
 
-    /**
-     * The lines of a phase.
-     *
-     * @param turns of each system, ours first
-     * @param settled the systems whose compilers had finished before
-     */
-    static String of(Phase phase, Map<String, List<Figures>> turns, Set<String> settled) {
+    /** @param turns of each system, ours first */
+    static String of(Phase phase, Map<String, List<Figures>> turns) {
         StringBuilder text = new StringBuilder();
-        turns.forEach((system, figures) -> text.append(of(phase, system, figures, settled.contains(system))));
+        turns.forEach((system, figures) -> text.append(of(phase, system, figures)));
         List<String> systems = List.copyOf(turns.keySet());
         List<List<Figures>> all = List.copyOf(turns.values());
         for (int peer = 1; peer < all.size(); peer++) {
@@ -54,7 +48,7 @@ final class LargeTable {
         return text.toString();
     }
 
-    private static String of(Phase phase, String system, List<Figures> turns, boolean settled) {
+    private static String of(Phase phase, String system, List<Figures> turns) {
         Histogram micros = turns.get(0).calls().micros().copy();
         turns.stream().skip(1).forEach(turn -> micros.add(turn.calls().micros()));
         Spread rates = Spread.of(turns.stream().map(LargeTable::rate).toList());
@@ -76,7 +70,7 @@ final class LargeTable {
                 (seen ? number("%.2f", nodes.compilerSeconds()) : "-")
                         + number(", %.2f", usage.generator().compilerSeconds()),
                 number("%.1f", 100 * usage.compilerShare()),
-                usage.isWarm(settled) ? "" : "NOT WARM");
+                usage.isWarm() ? "" : "NOT WARM");
     }
 
     private static double rate(Figures turn) {

@@ -31,36 +31,24 @@ final class CompilerThreads {
     private final Map<String, Compiler> compilers = new HashMap<>();
     private final Set<String> others = new HashSet<>();
 
-    private record Sample(long nanos, String name, boolean runnable, long ticks, long waitNanos) {}
-
-    /** @param stalledNanos the time between samples in which it was runnable, and did not run */
-    private record Compiler(Sample first, Sample last, long stalledNanos) {
-        Compiler with(Sample next) {
-            boolean stalled = last.runnable() && next.runnable() && last.ticks() == next.ticks();
-            return new Compiler(first, next, stalledNanos + (stalled ? next.nanos() - last.nanos() : 0));
-        }
-
-        /** The kernel counts a wait only when it ends, and some kernels count none. */
-        long waitNanos() {
-            return Math.max(stalledNanos, last.waitNanos() - first.waitNanos());
-        }
-    }
+    /** A thread's CPU time at the first sample and at the last. */
+    private record Compiler(String name, long firstTicks, long ticks) {}
 
     /**
      * Takes the first sample.
      *
      * @param tasks {@code /proc/PID/task}
      */
-    CompilerThreads(Path tasks, long nanos) {
+    CompilerThreads(Path tasks) {
         this.tasks = tasks;
-        sample(nanos);
-        compilers.replaceAll((id, compiler) -> new Compiler(compiler.last(), compiler.last(), 0));
+        sample();
+        compilers.replaceAll((id, compiler) -> new Compiler(compiler.name(), compiler.ticks(), compiler.ticks()));
     }
 
-    void sample(long nanos) {
+    void sample() {
         for (String id : Objects.requireNonNullElse(tasks.toFile().list(), new String[0])) {
             if (!others.contains(id)) {
-                sample(id, nanos);
+                sample(id);
             }
         }
     }
@@ -68,20 +56,14 @@ final class CompilerThreads {
     /** The CPU time of the threads with this name. */
     double cpuSeconds(String name) {
         long ticks = compilers.values().stream()
-                .filter(compiler -> compiler.last().name().equals(name))
-                .mapToLong(
-                        compiler -> compiler.last().ticks() - compiler.first().ticks())
+                .filter(compiler -> compiler.name().equals(name))
+                .mapToLong(compiler -> compiler.ticks() - compiler.firstTicks())
                 .sum();
         return ticks / TICKS_PER_SECOND;
     }
 
-    /** The longest time that one of them has waited for a CPU. */
-    double waitSeconds() {
-        return compilers.values().stream().mapToLong(Compiler::waitNanos).max().orElse(0) / 1e9;
-    }
-
-    private void sample(String id, long nanos) {
-        String stat = read(id, "stat");
+    private void sample(String id) {
+        String stat = stat(id);
         if (stat.isEmpty()) {
             return;
         }
@@ -92,18 +74,14 @@ final class CompilerThreads {
         }
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]);
-        Sample born = new Sample(nanos, name, false, 0, 0);
-        Compiler known = compilers.getOrDefault(id, new Compiler(born, born, 0));
-        String[] schedule = read(id, "schedstat").split(" ", -1);
-        long waitNanos =
-                schedule.length > 1 ? Long.parseLong(schedule[1]) : known.last().waitNanos();
-        compilers.put(id, known.with(new Sample(nanos, name, fields[0].equals("R"), ticks, waitNanos)));
+        Compiler known = compilers.get(id);
+        compilers.put(id, new Compiler(name, known == null ? 0 : known.firstTicks(), ticks));
     }
 
-    /** Empty if the thread has exited, or the kernel has no such file. */
-    private String read(String id, String file) {
+    /** Empty if the thread has exited. */
+    private String stat(String id) {
         try {
-            return Files.readString(tasks.resolve(id).resolve(file), StandardCharsets.ISO_8859_1);
+            return Files.readString(tasks.resolve(id).resolve("stat"), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             return "";
         }

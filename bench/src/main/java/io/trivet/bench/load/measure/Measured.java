@@ -16,18 +16,14 @@ import java.util.function.LongFunction;
  *
  * @param load the results of the calls
  * @param usage the resources that the generator and each server used
- * @param settled whether the compilers had finished before, see {@link Settling}
  */
-public record Measured(LoadResult load, Usage usage, boolean settled) {
+public record Measured(LoadResult load, Usage usage) {
 
     private static final int READ_BACK = 1_000;
 
     /** The load of a measurement, for its warm-up. The arguments are those of {@link #of}. */
-    public static Settling.Load load(Generator generator, LongFunction<Work> work, Schedule schedule) {
-        return (length, rate) -> {
-            Schedule pace = rate == 0 ? schedule : Schedule.fixedRate(rate, generator.clients());
-            return generator.run(work.apply(seed()), pace, length, second -> {}).throughput();
-        };
+    public static Consumer<Duration> load(Generator generator, LongFunction<Work> work, Schedule schedule) {
+        return length -> generator.run(work.apply(seed()), schedule, length, second -> {});
     }
 
     /**
@@ -41,23 +37,17 @@ public record Measured(LoadResult load, Usage usage, boolean settled) {
             Generator generator,
             LongFunction<Work> work,
             Schedule schedule,
-            boolean settled,
             Duration warmUp,
             Duration length,
             Consumer<Second> progress) {
-        generator.run(work.apply(seed()), schedule, warmUp, second -> {});
+        load(generator, work, schedule).accept(warmUp);
         Measured measured;
         try (Meter meter = new Meter(target)) {
             LoadResult load = generator.run(work.apply(seed()), schedule, length, progress);
-            measured = new Measured(load, meter.read(), settled);
+            measured = new Measured(load, meter.read());
         }
         generator.sample(READ_BACK, seed());
         return measured;
-    }
-
-    /** Whether these are the figures of warm JVMs. */
-    public boolean isWarm() {
-        return usage.isWarm(settled);
     }
 
     private static long seed() {

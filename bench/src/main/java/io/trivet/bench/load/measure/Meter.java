@@ -33,7 +33,6 @@ public final class Meter implements AutoCloseable {
                     now.cpu().minus(cpuBefore).toMillis() / 1e3,
                     compilers.cpuSeconds(CompilerThreads.C1),
                     compilers.cpuSeconds(CompilerThreads.C2),
-                    compilers.waitSeconds(),
                     now.residentKib() / 1024,
                     peakKib(pid) / 1024);
         }
@@ -66,12 +65,11 @@ public final class Meter implements AutoCloseable {
 
     private void add(String name, long pid) {
         Duration cpu = ProcessFigures.of(pid).cpu();
-        processes.put(name, new Metered(pid, cpu, new CompilerThreads(file(pid, "task"), start)));
+        processes.put(name, new Metered(pid, cpu, new CompilerThreads(file(pid, "task"))));
     }
 
     private synchronized void sample() {
-        long now = System.nanoTime();
-        processes.values().forEach(process -> process.compilers().sample(now));
+        processes.values().forEach(process -> process.compilers().sample());
     }
 
     private static long peakKib(long pid) {

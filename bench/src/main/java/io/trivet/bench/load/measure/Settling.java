@@ -4,42 +4,24 @@ import io.trivet.bench.load.system.Target;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The warm-up before a measurement: repeats its load until the JIT compilers have finished, or the time is up.
- *
- * <p>If the load starves a compiler, the next step runs at a lower rate. A pause would not do: the JVM drops queued methods
- * that are no longer called. Servers that were not started here cannot be observed, and get the whole time.
+ * The warm-up before a measurement: repeats its load until the JIT compilers have finished, or the time is up. Servers that were not
+ * started here cannot be observed, and get the whole time.
  */
 public final class Settling {
     /** The description of {@code --settle}. */
-    public static final String HELP = "the most seconds of warm-up for each system; it ends once the JIT compilers take"
-            + " under 5 %% of the CPU time, and are not starved";
+    public static final String HELP =
+            "the most seconds of warm-up for each system; it ends once the JIT compilers take under 5 %% of the CPU time";
 
     private static final Duration STEP = Duration.ofSeconds(5);
-    private static final int SLOWDOWN = 4;
 
     private final String name;
     private final Duration limit;
     private final PrintStream out;
-
-    /** A load whose rate can be set. */
-    public interface Load {
-        /**
-         * Runs it, and returns how many requests per second it has made.
-         *
-         * @param rate requests per second; 0 for the rate of the measurement
-         */
-        double run(Duration length, int rate);
-    }
-
-    /** One step of the warm-up, with the arguments of {@link Load#run}. */
-    interface Step {
-        Done run(Duration length, int rate);
-    }
-
-    record Done(Usage usage, double rate) {}
 
     /** @param name what warms up, for the line that is printed at the end */
     public Settling(String name, Duration limit, PrintStream out) {
@@ -48,38 +30,46 @@ public final class Settling {
         this.out = out;
     }
 
-    /** Warms up with a load that this process makes, and returns whether the compilers have finished. */
-    public boolean under(Target target, Load load) {
-        return run((length, rate) -> {
+    /** Warms up with a load that this process makes for a given time. */
+    public void under(Target target, Consumer<Duration> load) {
+        run(1, length -> {
             try (Meter meter = new Meter(target)) {
-                double reached = load.run(length, rate);
-                return new Done(meter.read(), reached);
+                load.accept(length);
+                return meter.read();
             }
         });
     }
 
-    /** The same with whole turns, in which phases with one client leave CPU time to the compilers. The last may overrun. */
-    public boolean inTurns(Supplier<Usage> turn) {
-        return run((length, rate) -> new Done(turn.get(), 0));
+    /**
+     * The same with whole turns. The last may overrun. Returns whether the compilers have finished.
+     *
+     * @param least before so many turns, idle compilers only wait for more calls
+     */
+    public boolean inTurns(int least, Supplier<Usage> turn) {
+        return run(least, length -> turn.get());
     }
 
-    boolean run(Step step) {
+    boolean run(int leastSteps, Function<Duration, Usage> step) {
         double seconds = 0;
-        int rate = 0;
-        for (Duration left = limit; left.toMillis() > 0; ) {
+        Duration left = limit;
+        for (int steps = 1; left.toMillis() > 0; steps++) {
             // The last step takes the rest, so that none is too short to judge.
-            boolean last = left.compareTo(STEP.multipliedBy(2)) < 0;
-            Done done = step.run(last ? left : STEP, rate);
-            Usage usage = done.usage();
+            Usage usage = step.apply(left.compareTo(STEP.multipliedBy(2)) < 0 ? left : STEP);
             seconds += usage.seconds();
             left = limit.minusMillis(Math.round(seconds * 1e3));
-            boolean warm = usage.isWarm(false);
-            if ((warm && usage.seesServers()) || left.compareTo(Duration.ofSeconds(1)) < 0) {
-                String advice = warm ? "" : "; raise --settle";
-                out.printf(Locale.ROOT, "%s, after %.0f s: %s%s%n", name, seconds, usage.verdict(false), advice);
-                return warm;
+            boolean isWarm = usage.isWarm() && steps >= leastSteps;
+            if ((isWarm && usage.seesServers()) || left.compareTo(Duration.ofSeconds(1)) < 0) {
+                String verdict =
+                        steps < leastSteps ? "NOT WARM: " + steps + " of " + leastSteps + " turns" : usage.verdict();
+                out.printf(
+                        Locale.ROOT,
+                        "%s, after %.0f s: %s%s%n",
+                        name,
+                        seconds,
+                        verdict,
+                        isWarm ? "" : "; raise --settle");
+                return isWarm;
             }
-            rate = rate == 0 && usage.isStarved() ? Math.max(1, (int) (done.rate() / SLOWDOWN)) : 0;
         }
         return false;
     }

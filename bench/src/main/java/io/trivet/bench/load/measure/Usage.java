@@ -17,15 +17,12 @@ public record Usage(double seconds, Map<String, Cost> costs) {
     public static final String GENERATOR = "generator";
 
     /** From this share of all CPU time on, the compilers are still at work. */
-    public static final double COMPILING = 0.05;
-
-    /** A compiler that waits for a CPU for this share of the time may have a long queue, however little it runs. */
-    private static final double STARVED = 0.5;
+    private static final double COMPILING = 0.05;
 
     /** Several measurements of the same processes together. */
     public static Usage sum(List<Usage> parts) {
         Map<String, Cost> costs = new LinkedHashMap<>();
-        parts.forEach(part -> part.costs.forEach((name, cost) -> costs.merge(name, cost, Cost::then)));
+        parts.forEach(part -> part.costs.forEach((name, cost) -> costs.merge(name, cost, Cost::plus)));
         return new Usage(parts.stream().mapToDouble(Usage::seconds).sum(), costs);
     }
 
@@ -38,7 +35,7 @@ public record Usage(double seconds, Map<String, Cost> costs) {
         return costs.entrySet().stream()
                 .filter(process -> !process.getKey().equals(GENERATOR))
                 .map(Map.Entry::getValue)
-                .reduce(Cost.NONE, Cost::beside);
+                .reduce(Cost.NONE, Cost::plus);
     }
 
     /** The compilers' share of the CPU time of the generator and the servers, from 0 to 1. */
@@ -47,24 +44,15 @@ public record Usage(double seconds, Map<String, Cost> costs) {
         return all.cpuSeconds() == 0 ? 0 : all.compilerSeconds() / all.cpuSeconds();
     }
 
-    /**
-     * Whether the figures of this measurement are those of warm JVMs.
-     *
-     * @param settled whether a warm-up has seen the compilers finish. A saturated machine then lets them wait long for little
-     *     work, which proves nothing.
-     */
-    public boolean isWarm(boolean settled) {
-        return compilerShare() < COMPILING && (settled || !isStarved());
-    }
-
-    boolean isStarved() {
-        return waitShare() >= STARVED;
+    /** Whether the compilers had next to nothing to do. */
+    public boolean isWarm() {
+        return compilerShare() < COMPILING;
     }
 
     /** Says in one sentence whether the figures are warm, and why. */
-    public String verdict(boolean settled) {
+    public String verdict() {
         String warm = seesServers() ? "warm: " : "the generator is warm, the servers are unknown: ";
-        return (isWarm(settled) ? warm : "NOT WARM: ") + compilers();
+        return (isWarm() ? warm : "NOT WARM: ") + compilers();
     }
 
     /** False for servers that were not started here. */
@@ -75,19 +63,13 @@ public record Usage(double seconds, Map<String, Cost> costs) {
     private String compilers() {
         return String.format(
                 Locale.ROOT,
-                "compilers took %.1f %% of the CPU time (servers %.2f s, generator %.2f s),"
-                        + " and one waited for a CPU %.0f %% of the time",
+                "compilers took %.1f %% of the CPU time (servers %.2f s, generator %.2f s)",
                 100 * compilerShare(),
                 servers().compilerSeconds(),
-                generator().compilerSeconds(),
-                100 * waitShare());
-    }
-
-    private double waitShare() {
-        return seconds == 0 ? 0 : Math.min(1, all().compilerWaitSeconds() / seconds);
+                generator().compilerSeconds());
     }
 
     private Cost all() {
-        return servers().beside(generator());
+        return servers().plus(generator());
     }
 }

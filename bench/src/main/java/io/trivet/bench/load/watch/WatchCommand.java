@@ -16,10 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +58,6 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(3);
 
-    private final Set<Watchable> settled = new HashSet<>();
-
     /** What was measured of a system with some watchers, one result a round. */
     private record Figures(List<Result> fullSpeed, List<Result> fixedRate, List<Usage> usage) {
         Figures() {
@@ -97,11 +93,8 @@ public final class WatchCommand extends Measurement {
 
     private void settle(Watchable system) {
         system.target().awaitReady();
-        Settling.Load load =
-                (time, sets) -> measure(system, SETTLING_WATCHERS, time, sets).eventsPerSecond() / SETTLING_WATCHERS;
-        if (new Settling(system.target().name(), settle, out).under(system.target(), load)) {
-            settled.add(system);
-        }
+        new Settling(system.target().name(), settle, out)
+                .under(system.target(), time -> measure(system, SETTLING_WATCHERS, time, 0));
         system.target().send(Signal.STOP);
     }
 
@@ -167,7 +160,7 @@ public final class WatchCommand extends Measurement {
                 Locale.ROOT,
                 "        peak memory of a node %d MiB; %s%n",
                 usage.servers().peakMib(),
-                usage.verdict(settled.contains(system)));
+                usage.verdict());
     }
 
     private static String spread(String number, List<Result> results, ToDoubleFunction<Result> figure) {
