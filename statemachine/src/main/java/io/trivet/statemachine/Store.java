@@ -136,11 +136,6 @@ public final class Store implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Whether a listener has use for changes now. Any thread. */
-    public boolean isAwaited() {
-        return listeners.stream().anyMatch(ChangeListener::isAwaiting);
-    }
-
     /**
      * Reads a key's current record. Any thread. The answer reflects everything that was published, as {@link #revision}
      * tells it, when the call began.

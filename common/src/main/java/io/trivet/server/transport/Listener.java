@@ -189,6 +189,8 @@ public final class Listener implements AutoCloseable {
         public void received(long call, Message message) {
             if (message.type() == Message.HELLO.type()) {
                 answer(call, message);
+            } else if (call == FrameConnection.NO_CALL) {
+                handler.received(message, answer -> {});
             } else {
                 handler.received(message, answer -> answer(call, answer));
             }

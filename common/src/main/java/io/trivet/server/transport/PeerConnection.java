@@ -131,6 +131,18 @@ public final class PeerConnection implements AutoCloseable {
         ask(message, Deadline.after(timeout, scheduler), callback);
     }
 
+    /** Sends a message that needs no answer, if there is a connection. Whether it has arrived is never known. */
+    public void tell(Message message) {
+        Session now = current;
+        if (now != null) {
+            try {
+                now.connection.send(FrameConnection.NO_CALL, message);
+            } catch (IOException e) {
+                now.connection.close();
+            }
+        }
+    }
+
     /** Starts to open a connection unless there is one. */
     public void connect() {
         if (!isOpen()) {

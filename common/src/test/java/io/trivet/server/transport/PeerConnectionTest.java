@@ -22,10 +22,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +44,7 @@ class PeerConnectionTest {
     final IoThreads threads = IoThreads.start("test-io", 1);
     private final PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, tls);
     private final AtomicInteger connected = new AtomicInteger();
+    private final Queue<Integer> receivedTypes = new ConcurrentLinkedQueue<>();
     int port;
     Listener listener;
     PeerConnection connection;
@@ -65,13 +68,10 @@ class PeerConnectionTest {
     }
 
     private Listener echo() throws IOException {
-        return Listener.start(
-                SystemScheduler.INSTANCE,
-                threads,
-                "127.0.0.1",
-                port,
-                tls,
-                () -> (message, answer) -> answer.accept(message));
+        return Listener.start(SystemScheduler.INSTANCE, threads, "127.0.0.1", port, tls, () -> (message, answer) -> {
+            receivedTypes.add(message.type());
+            answer.accept(message);
+        });
     }
 
     @AfterEach
@@ -132,6 +132,15 @@ class PeerConnectionTest {
             assertArrayEquals(asked.get(i).body(), answer.body());
         }
         assertEquals(1, connected.get());
+    }
+
+    @Test
+    void when_aMessageNeedsNoAnswer_then_itArrivesInItsTurn_butOpensNoConnection() throws Exception {
+        connection.tell(new Message(2, new byte[0]));
+        connect();
+        connection.tell(new Message(3, new byte[0]));
+        assertEquals(4, ask(new Message(4, new byte[0]), LONG).get().type());
+        assertEquals(List.of(1, 3, 4), List.copyOf(receivedTypes));
     }
 
     /** Whoever sends may hold a lock that the answer's thread has to wait for, as JRaft's replicators do. */

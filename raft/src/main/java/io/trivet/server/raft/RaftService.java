@@ -11,6 +11,7 @@ import io.trivet.server.raft.check.CheckSchedule;
 import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
+import io.trivet.server.raft.jraft.CommitNotices;
 import io.trivet.server.raft.jraft.DivergenceCheck;
 import io.trivet.server.raft.jraft.JRaftNode;
 import io.trivet.server.raft.jraft.JRaftParts;
@@ -81,6 +82,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final AppliedFile appliedFile;
     private final RaftSnapshots snapshots;
     private final AppliedProgress progress;
+    private final CommitNotices notices = new CommitNotices();
     private final JRaftNode node;
     private final TimerThread memberThread;
     private final TimerThread timer;
@@ -200,7 +202,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         Members members = admitted.members();
         // Read first: a node that runs may apply entries at once.
         EntryId applied = new EntryId(store.appliedIndex(), store.appliedTerm());
-        JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.marks());
+        JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.marks(), notices);
         JRaftNode started = local.opened(JRaftNode.start(
                 scheduler,
                 config,
@@ -223,6 +225,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         node.onApplied(index -> {
             if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
                 timer.execute(this::reportApplied);
+            } else if (node.isLeader() && writes.isEmpty()) { // otherwise the next entry tells of this one
+                notices.committed(new EntryId(store.appliedIndex(), store.appliedTerm()));
             }
         });
         timer.execute(this::reportApplied);

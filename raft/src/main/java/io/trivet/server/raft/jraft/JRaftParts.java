@@ -3,6 +3,7 @@ package io.trivet.server.raft.jraft;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
@@ -16,6 +17,7 @@ import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.transport.PeerConnections;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives JRaft Trivet's own log, vote, snapshots and connections. */
@@ -25,13 +27,20 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
     private final RaftSnapshots snapshots;
     private final MemberNetwork network;
     private final MarkExchange marks;
+    private final CommitNotices notices;
 
-    /** @param marks learns what the followers have synced, while this node leads */
-    public JRaftParts(RaftStorage storage, RaftSnapshots snapshots, MemberNetwork network, MarkExchange marks) {
+    /** {@code marks} and {@code notices} learn what the followers have synced, while this node leads. */
+    public JRaftParts(
+            RaftStorage storage,
+            RaftSnapshots snapshots,
+            MemberNetwork network,
+            MarkExchange marks,
+            CommitNotices notices) {
         this.storage = storage;
         this.snapshots = snapshots;
         this.network = network;
         this.marks = marks;
+        this.notices = notices;
     }
 
     Path folder() {
@@ -80,8 +89,9 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
     }
 
     @Override
-    public void acknowledged(Address member, long term, long index) {
-        marks.acknowledged(member, term, index);
+    public void acknowledged(Address member, AppendEntriesRequest entries, Consumer<AppendEntriesRequest> send) {
+        marks.acknowledged(member, entries.getTerm(), entries.getPrevLogIndex() + entries.getEntriesCount());
+        notices.acknowledged(member, entries, send);
     }
 
     @Override

@@ -140,7 +140,8 @@ public final class JRaftRpcClient implements RpcClient {
                         && acceptedIn.getOrDefault(endpoint, 0L) < entries.getTerm()
                 ? entries
                 : null;
-        ask(endpoint, first == null ? request : withChecksums(first), timeoutMillis, (answer, failure) -> {
+        PeerConnection connection = connection(endpoint);
+        ask(connection, first == null ? request : withChecksums(first), timeoutMillis, (answer, failure) -> {
             boolean isAccepted = answer instanceof AppendEntriesResponse response && response.getSuccess();
             if (isAccepted && first != null && first.hasData()) { // a heartbeat may name no entry
                 acceptedIn.merge(endpoint, first.getTerm(), Math::max);
@@ -149,8 +150,8 @@ public final class JRaftRpcClient implements RpcClient {
                 Objects.requireNonNull(source)
                         .acknowledged(
                                 PeerIds.address(endpoint),
-                                sent.getTerm(),
-                                sent.getPrevLogIndex() + sent.getEntriesCount());
+                                sent,
+                                notice -> connection.tell(MessageCodec.encode(notice)));
             }
             // For any other answer, JRaft may read much of its log to let a member catch up, or wait for the node's
             // lock.
@@ -176,13 +177,13 @@ public final class JRaftRpcClient implements RpcClient {
                 && entries.getData().size() <= FEW_BYTES;
     }
 
-    private void ask(
-            Endpoint endpoint,
+    private static void ask(
+            PeerConnection connection,
             Object request,
             long timeoutMillis,
             BiConsumer<@Nullable Object, @Nullable RemotingException> callback) {
         Duration timeout = Duration.ofMillis(timeoutMillis);
-        connection(endpoint).ask(MessageCodec.encode(request), timeout, (message, failure) -> {
+        connection.ask(MessageCodec.encode(request), timeout, (message, failure) -> {
             if (message == null) {
                 callback.accept(
                         null,
@@ -193,7 +194,7 @@ public final class JRaftRpcClient implements RpcClient {
             try {
                 answer = MessageCodec.decode(message);
             } catch (IOException e) {
-                callback.accept(null, new RemotingException("cannot read an answer of " + endpoint, e));
+                callback.accept(null, new RemotingException("cannot read an answer of " + connection, e));
                 return;
             }
             callback.accept(answer, null);

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.peer;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
@@ -12,6 +13,7 @@ import io.trivet.server.transport.TlsConnections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +32,12 @@ public final class MemberNetwork implements AutoCloseable {
         /** An entry that this node's log has synced; null for any other. */
         @Nullable RaftEntry entry(long index);
 
-        /** A member has synced this leader's entries up to an index. Must not block. */
-        void acknowledged(Address member, long term, long index);
+        /**
+         * A member has synced these entries of this leader. Must not block.
+         *
+         * @param send sends that member a message that needs no response
+         */
+        void acknowledged(Address member, AppendEntriesRequest entries, Consumer<AppendEntriesRequest> send);
 
         /** As {@link MemberNetwork#mayAskForVote}. */
         boolean mayAskForVote(Address member);

@@ -87,8 +87,6 @@ public final class Reads {
                 scheduler, node, raftState, followerRound, leaderRound, quorumRound, stopped, config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
         barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon);
-        CommitProbe commitProbe = new CommitProbe(node, store, storage, barrier, config.readRoundTimeout(), timer);
-        advancer.listen(commitProbe::synced);
     }
 
     /** Confirms a read from now on whenever none was confirmed for an interval. */

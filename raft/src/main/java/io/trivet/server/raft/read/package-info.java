@@ -9,7 +9,7 @@
  *   <li>{@code AppliedWaiters} waits until the store has the read index. Then {@code ReadBarrier} lets the reads go on.
  * </ol>
  *
- * <p>{@code FreshnessProbe} and {@code CommitProbe} begin rounds when no client reads.
+ * <p>{@code FreshnessProbe} begins rounds when no client reads.
  */
 @NullMarked
 package io.trivet.server.raft.read;

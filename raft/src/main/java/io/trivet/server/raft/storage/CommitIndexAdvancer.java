@@ -30,16 +30,10 @@ public final class CommitIndexAdvancer {
     private volatile Synced synced = NOTHING;
     private volatile ReadIndex committed = new ReadIndex(0, ReadIndex.UNKNOWN);
     private volatile @Nullable LongConsumer raiseCommitIndex;
-    private volatile LongConsumer whenSynced = index -> {};
 
     /** Called once JRaft's node runs and its commit index can be raised. */
     public void started(LongConsumer raise) {
         raiseCommitIndex = raise;
-    }
-
-    /** Has a listener learn up to which index the log is on disk, whenever entries were added. It must not block. */
-    public void listen(LongConsumer listener) {
-        whenSynced = listener;
     }
 
     /** The next entries of the log are on disk. Those from {@code first} to {@code last} are the ones of the newest term. */
@@ -47,7 +41,6 @@ public final class CommitIndexAdvancer {
         Synced before = synced;
         synced = new Synced(term == before.term() ? before.first() : first, last, term);
         commit();
-        whenSynced.accept(last);
     }
 
     /** The last entry that was appended since the start, and is on disk; -1 for none. */

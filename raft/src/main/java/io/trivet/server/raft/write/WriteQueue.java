@@ -411,6 +411,11 @@ public final class WriteQueue {
         return sender.self().equals(sender.leader());
     }
 
+    /** Whether no write waits or is in flight. */
+    public synchronized boolean isEmpty() {
+        return held == 0;
+    }
+
     public boolean isStopping() {
         return isStopping;
     }

@@ -1,0 +1,61 @@
+package io.trivet.server.raft.jraft;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.node.EntryId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Tells followers at once that the leader's last entry is committed. JRaft sends the commit index only with the next entries or the next
+ * heartbeat, so a watch on a follower would receive a lone write about 50 ms late.
+ *
+ * <p>A notice is an ordinary heartbeat, which all releases understand. It names the entry by index and term, and goes only to a member
+ * that has acknowledged that entry. So it stays true under any later leader. A notice that is lost only delays the follower.
+ *
+ * <p>Thread-safe; nothing blocks.
+ */
+public final class CommitNotices {
+    private record Notice(EntryId entry, AppendEntriesRequest heartbeat, Consumer<AppendEntriesRequest> send) {}
+
+    /** For each member, the notice of the last entry that it has acknowledged, until that is sent. */
+    private final Map<Address, Notice> unsent = new ConcurrentHashMap<>();
+
+    private volatile EntryId committed = EntryId.NONE;
+
+    /**
+     * A member has synced these entries.
+     *
+     * @param send sends a message to that member
+     */
+    void acknowledged(Address member, AppendEntriesRequest entries, Consumer<AppendEntriesRequest> send) {
+        int count = entries.getEntriesCount();
+        EntryId last = new EntryId(
+                entries.getPrevLogIndex() + count, entries.getEntries(count - 1).getTerm());
+        AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder()
+                .setGroupId(entries.getGroupId())
+                .setServerId(entries.getServerId())
+                .setPeerId(entries.getPeerId())
+                .setTerm(entries.getTerm())
+                .setPrevLogIndex(last.index())
+                .setPrevLogTerm(last.term())
+                .setCommittedIndex(last.index())
+                .build();
+        Notice notice = new Notice(last, heartbeat, send);
+        unsent.put(member, notice);
+        sendIfCommitted(member, notice);
+    }
+
+    /** The leader has committed an entry, and has no later one that would bring the commit index along. */
+    public void committed(EntryId last) {
+        committed = last;
+        unsent.forEach(this::sendIfCommitted);
+    }
+
+    private void sendIfCommitted(Address member, Notice notice) {
+        if (notice.entry().equals(committed) && unsent.remove(member, notice)) {
+            notice.send().accept(notice.heartbeat());
+        }
+    }
+}
