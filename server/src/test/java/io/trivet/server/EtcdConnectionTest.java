@@ -21,6 +21,7 @@ import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +41,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Connections of gRPC clients: many calls on each, for as long as the client lives. */
 class EtcdConnectionTest {
     private static final int MIB = 1 << 20;
+
+    /** The payload of the ping with which gRPC in Go estimates the bandwidth. */
+    private static final String BANDWIDTH_PING = "\2\4\20\20\11\16\7\7";
+
+    private static final String OTHER_PING = "keep on!";
 
     @TempDir
     private Path folder;
@@ -359,6 +365,60 @@ class EtcdConnectionTest {
         put("k");
         assertThrows(
                 IOException.class, () -> client.call("/etcdserverpb.None/None", request("k"), WatchResponse.parser()));
+    }
+
+    /** Go's client sends a call's headers and message together, and Undertow parses the frames that it has read one by one. */
+    @Test
+    void when_callsComeTogether_then_allAreAnswered_whereverTheirBytesAreSplit() throws Exception {
+        put("k");
+        String range = RawGrpc.text(RangeRequest.newBuilder().setKey(utf8("k")).build());
+        for (int split = 0, length = 1; split < length; split++) {
+            client.http2.hold();
+            int cancelled = client.begin(RawGrpc.RANGE);
+            client.http2.send(RawHttp2.DATA, RawHttp2.END_STREAM, cancelled, range);
+            client.http2.reset(cancelled);
+            int whole = client.begin(RawGrpc.RANGE);
+            client.http2.send(RawHttp2.DATA, RawHttp2.END_STREAM, whole, range);
+            client.http2.send(RawHttp2.PING, 0, 0, BANDWIDTH_PING);
+            int inTwoFrames = client.begin(RawGrpc.RANGE);
+            client.http2.send(RawHttp2.DATA, 0, inTwoFrames, range.substring(0, 3));
+            client.http2.send(RawHttp2.DATA, RawHttp2.END_STREAM, inTwoFrames, range.substring(3));
+            String bytes = client.http2.takeHeld();
+            length = bytes.length();
+            client.http2.send(bytes.substring(0, split));
+            node.awaitReady(); // meanwhile the node reads the first part
+            client.http2.send(bytes.substring(split));
+            for (int call : List.of(whole, inTwoFrames)) {
+                assertEquals(1, client.next(call).as(RangeResponse.parser()).getCount(), "split at " + split);
+                assertEquals("0 ", client.next(call).end());
+            }
+        }
+        node.awaitMetric("trivet_http_requests_in_flight 1.0"); // this
+    }
+
+    @Test
+    void when_aBandwidthPingFollowsLittleData_then_itIsAcknowledgedLater_andOtherwiseAtOnce() throws Exception {
+        client.call(RawGrpc.PUT, put("long", "x".repeat(40_000)), PutResponse.parser());
+        assertEquals(List.of(OTHER_PING, BANDWIDTH_PING), acknowledgedPings());
+
+        client.call(
+                RawGrpc.RANGE, RangeRequest.newBuilder().setKey(utf8("long")).build(), RangeResponse.parser());
+        assertEquals(List.of(BANDWIDTH_PING, OTHER_PING), acknowledgedPings());
+        assertEquals(List.of(OTHER_PING, BANDWIDTH_PING), acknowledgedPings());
+    }
+
+    /** Sends a bandwidth ping and then another, and returns them in the order of their acknowledgements. */
+    private List<String> acknowledgedPings() throws IOException {
+        client.http2.send(
+                RawHttp2.frame(RawHttp2.PING, 0, 0, BANDWIDTH_PING) + RawHttp2.frame(RawHttp2.PING, 0, 0, OTHER_PING));
+        List<String> acknowledged = new ArrayList<>();
+        while (acknowledged.size() < 2) {
+            Frame ping = client.http2.await(RawHttp2.PING, 0);
+            if (ping.flags() == RawHttp2.ACK) {
+                acknowledged.add(new String(ping.payload(), StandardCharsets.ISO_8859_1));
+            }
+        }
+        return acknowledged;
     }
 
     private int watch(String key) throws IOException {

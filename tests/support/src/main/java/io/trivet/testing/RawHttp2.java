@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -57,6 +58,7 @@ public final class RawHttp2 implements AutoCloseable {
     private String authorization = "";
 
     private int lastStream = -1;
+    private @Nullable StringBuilder held;
 
     /** @param payload of DATA, or a block of headers that is not decoded */
     public record Frame(int type, int flags, int stream, byte[] payload) {
@@ -258,7 +260,23 @@ public final class RawHttp2 implements AutoCloseable {
 
     /** Sends bytes that need not be a whole frame. One character is one byte. */
     public void send(String bytes) throws IOException {
-        socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
+        if (held == null) {
+            socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
+        } else {
+            held.append(bytes);
+        }
+    }
+
+    /** Sends nothing until {@link #takeHeld}. */
+    public void hold() {
+        held = new StringBuilder();
+    }
+
+    /** Returns what was not sent since {@link #hold}, for the caller to send in one piece or in several. */
+    public String takeHeld() {
+        String bytes = Objects.requireNonNull(held).toString();
+        held = null;
+        return bytes;
     }
 
     /** Waits for the next frame. */

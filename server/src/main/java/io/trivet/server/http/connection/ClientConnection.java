@@ -110,7 +110,7 @@ public final class ClientConnection {
                 sendAway();
             }
         });
-        http2Source = new Http2Source(http2Start, frames, streams);
+        http2Source = new Http2Source(http2Start, frames, streams, new BandwidthPings(channel.getIoThread(), frames));
         source.setConduit(http2Source);
         malformed = MalformedRequests.answerOn(channel);
         ReadEventFilter.add(channel, LazyReadSuspension::new);

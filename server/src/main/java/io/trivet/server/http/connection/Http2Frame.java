@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
  */
 record Http2Frame(int length, int type, int flags, int stream) {
     static final int HEADER_BYTES = 9;
+    private static final int FLAGS_INDEX = 4;
 
     static final int DATA = 0;
     static final int HEADERS = 1;
@@ -35,13 +36,16 @@ record Http2Frame(int length, int type, int flags, int stream) {
 
     static final int CANCEL = 8;
 
+    /** The header of a well-formed ping that asks for an acknowledgement. */
+    static final Http2Frame CLIENT_PING = new Http2Frame(Long.BYTES, PING, 0, 0);
+
     /** Reads a header; the buffer's position stays. */
     static Http2Frame at(ByteBuffer bytes, int index) {
         int lengthAndType = bytes.getInt(index);
         return new Http2Frame(
                 lengthAndType >>> 8,
                 lengthAndType & 0xFF,
-                bytes.get(index + 4),
+                bytes.get(index + FLAGS_INDEX),
                 bytes.getInt(index + 5) & Integer.MAX_VALUE);
     }
 
@@ -55,6 +59,11 @@ record Http2Frame(int length, int type, int flags, int stream) {
             frame.putInt(number);
         }
         return frame.flip();
+    }
+
+    /** The whole frame that acknowledges a ping. */
+    static ByteBuffer pingAnswer(long payload) {
+        return of(PING, 0, (int) (payload >>> Integer.SIZE), (int) payload).put(FLAGS_INDEX, (byte) ACK);
     }
 
     /** Whether more headers have to come next. */

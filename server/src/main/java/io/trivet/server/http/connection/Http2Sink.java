@@ -61,6 +61,8 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     private int window = FIRST_WINDOW;
 
+    private volatile long sentBytes;
+
     /** How many pings the client has not answered yet. */
     private int pings;
 
@@ -76,6 +78,11 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     boolean isHttp2() {
         return isHttp2;
+    }
+
+    /** How many bytes of HTTP/2 Undertow has sent. */
+    long sentBytes() {
+        return sentBytes;
     }
 
     /** From now on all that is written is HTTP/2. */
@@ -198,6 +205,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
                 sent[i] = from[offset + i].duplicate();
             }
             long written = next.write(from, offset, length);
+            sentBytes += written;
             for (int i = 0; i < length; i++) {
                 follow(sent[i].limit(from[offset + i].position()));
             }

@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
-import org.xnio.conduits.AbstractStreamSourceConduit;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
  * What a client sends, without the HTTP/2 frames that Undertow must not see. Passes HTTP/1 on as it is. Used by one thread at a time, as
  * every conduit.
  */
-final class Http2Source extends AbstractStreamSourceConduit<StreamSourceConduit> {
+final class Http2Source extends ReadEventFilter {
     private final Http2Sink sink;
     private final Http2Streams streams;
+    private final BandwidthPings pings;
 
     /** Whether HTTP/2 may begin with what comes next, and how much of its preface has come. */
     private boolean mayBegin = true;
@@ -33,16 +33,20 @@ final class Http2Source extends AbstractStreamSourceConduit<StreamSourceConduit>
 
     private boolean isPassedOn;
 
+    /** Whether the connection was read since its last event. */
+    private boolean isRead;
+
     /** Whether anything has come since that was last asked for. */
     private volatile boolean isHeard;
 
     /** Frames for Undertow that the client has not sent. */
     private final Queue<ByteBuffer> added = new ArrayDeque<>();
 
-    Http2Source(StreamSourceConduit next, Http2Sink sink, Http2Streams streams) {
+    Http2Source(StreamSourceConduit next, Http2Sink sink, Http2Streams streams, BandwidthPings pings) {
         super(next);
         this.sink = sink;
         this.streams = streams;
+        this.pings = pings;
     }
 
     /** The client has asked for HTTP/2 by an {@code Upgrade} header, and begins with it once it has the answer. */
@@ -81,7 +85,16 @@ final class Http2Source extends AbstractStreamSourceConduit<StreamSourceConduit>
         }
     }
 
-    /** Undertow reads the heads of requests, and HTTP/2, by this method alone. */
+    @Override
+    boolean isWanted() {
+        isRead = false;
+        return true;
+    }
+
+    /**
+     * Undertow reads the heads of requests, and HTTP/2, by this method alone. It calls it before each frame, also if that is in its buffer
+     * already. Such a call costs no system call: the connection has another event if there is more.
+     */
     @Override
     public int read(ByteBuffer into) throws IOException {
         if (!isHttp2) {
@@ -94,7 +107,8 @@ final class Http2Source extends AbstractStreamSourceConduit<StreamSourceConduit>
             return count;
         }
         int start = into.position();
-        int count = 1;
+        int count = isRead && start > 0 ? 0 : 1;
+        isRead = true;
         while (into.position() == start && count > 0 && into.remaining() > header.position()) {
             into.put(header.flip());
             header.clear();
@@ -146,7 +160,7 @@ final class Http2Source extends AbstractStreamSourceConduit<StreamSourceConduit>
                     break;
                 }
                 Http2Frame frame = Http2Frame.at(into, at);
-                isPassedOn = streams.received(frame);
+                isPassedOn = streams.received(frame) && !pings.takes(frame, into, at + Http2Frame.HEADER_BYTES);
                 if (frame.type() == Http2Frame.DATA) {
                     sink.received(frame);
                 } else if (frame.isPingAnswer()) {

@@ -1,0 +1,61 @@
+package io.trivet.server.http.connection;
+
+import io.trivet.server.transport.IoThreads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xnio.XnioIoThread;
+
+/**
+ * Delays the acknowledgement of pings with which gRPC in Go estimates the bandwidth ({@code bdp_estimator.go}). That client pings after
+ * each response, unless a ping is under way, which doubles the messages of a short call. It needs the estimate only to widen its window,
+ * so a ping that follows much data is acknowledged at once, as are all other pings. Used by the I/O thread alone.
+ */
+final class BandwidthPings {
+    private static final Logger LOG = LoggerFactory.getLogger(BandwidthPings.class);
+
+    static final long PAYLOAD = 0x02041010090E0707L;
+
+    /** Half of the first window, which a client widens when two thirds of it were under way. */
+    static final int MUCH_BYTES = 32 << 10;
+
+    private static final Duration DELAY = Duration.ofMillis(100);
+
+    private final XnioIoThread thread;
+    private final Http2Sink sink;
+    private long sentBefore;
+    private boolean isHolding;
+
+    BandwidthPings(XnioIoThread thread, Http2Sink sink) {
+        this.thread = thread;
+        this.sink = sink;
+    }
+
+    /** Returns whether this class acknowledges the frame whose payload begins at an index; then Undertow must not see it. */
+    boolean takes(Http2Frame frame, ByteBuffer received, int index) {
+        if (!frame.equals(Http2Frame.CLIENT_PING)
+                || isHolding
+                || received.position() - index < Long.BYTES
+                || received.getLong(index) != PAYLOAD) {
+            return false;
+        } else if (sink.sentBytes() - sentBefore >= MUCH_BYTES) {
+            sentBefore = sink.sentBytes();
+            return false;
+        }
+        isHolding = true;
+        IoThreads.after(thread, DELAY, this::acknowledge);
+        return true;
+    }
+
+    private void acknowledge() {
+        isHolding = false;
+        sentBefore = sink.sentBytes();
+        try {
+            sink.add(Http2Frame.pingAnswer(PAYLOAD));
+        } catch (IOException e) {
+            LOG.debug("a client has left", e);
+        }
+    }
+}
