@@ -5,6 +5,7 @@ import io.trivet.client.http.Transport;
 import io.trivet.server.FatalExit;
 import io.trivet.server.Node;
 import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.training.Certificates;
 import io.trivet.server.cli.training.Load;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
@@ -32,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -54,14 +56,15 @@ final class TrainingCommand implements Callable<Integer> {
         Main.logOnlyWarnings();
         Path folder = Files.createTempDirectory("trivet-training");
         try {
-            run(configs(folder));
+            Certificates certificates = new Certificates(folder);
+            run(configs(folder, certificates.settings()), certificates.sockets());
         } finally {
             Disk.deleteTree(folder);
         }
         return ExitCode.OK.code();
     }
 
-    private void run(List<NodeConfig> configs) throws Exception {
+    private void run(List<NodeConfig> configs, SocketFactory tls) throws Exception {
         List<Node> nodes = start(configs);
         try {
             List<URI> addresses = configs.stream()
@@ -70,7 +73,7 @@ final class TrainingCommand implements Callable<Integer> {
             for (URI address : addresses) {
                 use("GET", address, "/readyz", "");
             }
-            new Load(addresses).run(Duration.ofSeconds(seconds));
+            new Load(addresses, tls).run(Duration.ofSeconds(seconds));
             useClient(addresses.get(0));
             String node = configs.get(0).http().listen().toString();
             PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
@@ -81,7 +84,7 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    private static List<NodeConfig> configs(Path folder) throws IOException, ConfigException {
+    private static List<NodeConfig> configs(Path folder, List<String> settings) throws IOException, ConfigException {
         List<Integer> ports = freePorts(2 * NODES);
         StringBuilder members = new StringBuilder("cluster_id: training\nmembers:\n");
         for (int i = 0; i < NODES; i++) {
@@ -95,7 +98,9 @@ final class TrainingCommand implements Callable<Integer> {
         Path file = Files.writeString(folder.resolve("nodes.yaml"), members);
         List<NodeConfig> configs = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
-            configs.add(ConfigLoader.load(file, List.of("node_id=node" + i, "data_dir=" + folder.resolve("node" + i))));
+            List<String> own = new ArrayList<>(settings);
+            own.addAll(List.of("node_id=node" + i, "data_dir=" + folder.resolve("node" + i)));
+            configs.add(ConfigLoader.load(file, own));
         }
         return configs;
     }

@@ -24,6 +24,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 
 /**
  * A blocking client of gRPC that sends the frames (RFC 9113) that etcd's client in Go sends. A library would add megabytes to the packages,
@@ -34,6 +37,7 @@ final class GrpcConnection implements Closeable {
     static final int MAX_REQUEST_BYTES = 16_000;
 
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] BANDWIDTH_PING = {2, 4, 16, 16, 9, 14, 7, 7};
     private static final int DATA = 0x0;
     private static final int HEADERS = 0x1;
     private static final int RST_STREAM = 0x3;
@@ -62,9 +66,14 @@ final class GrpcConnection implements Closeable {
     private int lastStream = -1;
     private boolean awaitsPing;
 
-    GrpcConnection(URI node) throws IOException {
+    GrpcConnection(URI node, SocketFactory sockets) throws IOException {
         this.node = node;
-        socket = new Socket(node.getHost(), node.getPort());
+        socket = sockets.createSocket(node.getHost(), node.getPort());
+        if (socket instanceof SSLSocket encrypted) {
+            SSLParameters parameters = encrypted.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {"h2"});
+            encrypted.setSSLParameters(parameters);
+        }
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(Workload.TIMEOUT_MILLIS);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -117,7 +126,7 @@ final class GrpcConnection implements Closeable {
     private int begin(String method, Message request, int flags) throws IOException {
         HeaderMap headers = new HeaderMap()
                 .put(new HttpString(":method"), "POST")
-                .put(new HttpString(":scheme"), "http")
+                .put(new HttpString(":scheme"), socket instanceof SSLSocket ? "https" : "http")
                 .put(new HttpString(":path"), "/etcdserverpb." + method)
                 .put(new HttpString(":authority"), node.getAuthority())
                 .put(new HttpString("content-type"), "application/grpc")
@@ -180,7 +189,7 @@ final class GrpcConnection implements Closeable {
         if (!awaitsPing) {
             awaitsPing = true;
             openWindow(0, consumed.getOrDefault(0, 0));
-            write(PING, 0, 0, new byte[Long.BYTES]);
+            write(PING, 0, 0, BANDWIDTH_PING);
         }
     }
 

@@ -21,6 +21,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import javax.net.SocketFactory;
 
 /** The calls of an API server of Kubernetes, over etcd's API: see {@code store.go} in {@code k8s.io/apiserver/pkg/storage/etcd3}. */
 final class KubernetesWorkload implements Workload {
@@ -35,18 +36,22 @@ final class KubernetesWorkload implements Workload {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final List<URI> nodes;
+    private final SocketFactory tls;
     private final List<GrpcConnection> connections = new ArrayList<>();
     private int calls;
 
-    KubernetesWorkload(List<URI> nodes) {
+    /** @param tls opens connections with TLS; each node gets one with and one without */
+    KubernetesWorkload(List<URI> nodes, SocketFactory tls) {
         this.nodes = nodes;
+        this.tls = tls;
     }
 
     @Override
     public void pass(String prefix) throws IOException {
         try {
             for (URI node : nodes) {
-                connections.add(new GrpcConnection(node));
+                connections.add(new GrpcConnection(node, SocketFactory.getDefault()));
+                connections.add(new GrpcConnection(node, tls));
             }
             use("/registry/configmaps/" + prefix);
         } finally {

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.SocketFactory;
 
 /** Runs the workloads on a cluster: in turn one client alone and several at once, as a node takes other branches when it batches requests. */
 public final class Load {
@@ -22,10 +23,13 @@ public final class Load {
     private static final int ROUNDS_AT_ONCE = 3;
 
     private final List<URI> nodes;
+    private final SocketFactory tls;
     private final AtomicInteger passes = new AtomicInteger();
 
-    public Load(List<URI> nodes) {
+    /** @param tls opens connections with TLS */
+    public Load(List<URI> nodes, SocketFactory tls) {
         this.nodes = nodes;
+        this.tls = tls;
     }
 
     /** Runs for about this time, but each workload at least once. */
@@ -47,7 +51,7 @@ public final class Load {
     }
 
     private List<Workload> workloads() {
-        return List.of(new KubernetesWorkload(nodes), new HttpWorkload(nodes));
+        return List.of(new KubernetesWorkload(nodes, tls), new HttpWorkload(nodes));
     }
 
     private void passAtOnce(ExecutorService threads) throws InterruptedException, ExecutionException {

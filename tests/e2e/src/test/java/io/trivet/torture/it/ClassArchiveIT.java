@@ -29,10 +29,11 @@ class ClassArchiveIT {
     /** Such a JVM loads all archived classes at its start, so they show what the training run has used. */
     @Test
     @EnabledForJreRange(min = JRE.JAVA_25)
-    void when_theJvmIsTrained_then_itHasServedKubernetes() {
+    void when_theJvmIsTrained_then_itHasServedKubernetes_overTls() {
         for (String type : List.of("TransactionAnswer", "LongRange", "WatchCall")) {
             assertIsArchived("io.trivet.server.http.etcd." + type, "bin/trivet", "--version");
         }
+        assertIsArchived("io.trivet.server.transport.TlsSource", "bin/trivet", "--version");
     }
 
     /** The launcher has the JVM ignore what it does not know, which would hide an option that was renamed. */
