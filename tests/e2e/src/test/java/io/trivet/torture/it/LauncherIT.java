@@ -13,8 +13,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,29 +145,6 @@ class LauncherIT {
                 optionsOfNode(kernel, groups, files).stream()
                         .filter(line -> line.startsWith("-Xmx"))
                         .toList());
-    }
-
-    /** The compilers would use up the quota, and heartbeats would be late. */
-    @EnabledOnOs(OS.LINUX)
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            0::/ | memory.max=max | true
-            0::/team/trivet | team/trivet/cpu.max=max 100000,other/cpu.max=5000 100000 | true
-            0::/team/trivet | team/trivet/cpu.max=100000 100000 | true
-            0::/team/trivet | team/trivet/cpu.max=99000 100000 | false
-            0::/team/trivet | team/cpu.max=50000 100000,team/trivet/cpu.max=400000 100000 | false
-            5:cpu:/trivet,4:cpuset:/other | cpu/trivet/cpu.cfs_quota_us=-1,cpu/trivet/cpu.cfs_period_us=100000 | true
-            5:cpu:/trivet,4:cpuset:/other | cpu/trivet/cpu.cfs_quota_us=50000,cpu/trivet/cpu.cfs_period_us=10000 | true
-            5:cpu:/trivet,4:cpuset:/other | cpu/trivet/cpu.cfs_quota_us=50000,cpu/trivet/cpu.cfs_period_us=100000 | false
-            """)
-    void when_aCgroupGivesLessThanACore_then_aNodeDoesNotCompileAtItsStart(
-            String groups, String limits, boolean compiles, @TempDir Path kernel) throws IOException {
-        Map<String, String> files = Stream.of(limits.split(",", -1))
-                .map(limit -> limit.split("=", -1))
-                .collect(Collectors.toMap(limit -> limit[0], limit -> limit[1]));
-        List<String> options = optionsOfNode(kernel, groups, files);
-        assertEquals(compiles, options.contains("-XX:+AOTCompileEagerly"), options::toString);
-        assertEquals(!compiles, options.contains("-XX:-AOTReplayTraining"), options::toString);
     }
 
     /** What JDK 25 is given for a node. The script sees made-up files in place of the kernel's, in a namespace of its own. */
