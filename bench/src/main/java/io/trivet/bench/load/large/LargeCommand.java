@@ -56,6 +56,15 @@ public final class LargeCommand extends Measurement {
     @Option(names = "--value-size", paramLabel = "8..262144", description = "bytes of an object")
     private int valueBytes = 6_000;
 
+    @Option(names = "--batch", paramLabel = "1..100", description = "how many objects one transaction creates")
+    private int batch = 1;
+
+    @Option(
+            names = "--update-every",
+            paramLabel = "1..1000",
+            description = "of how many objects one is updated before the earlier pages are read")
+    private int updateEvery = 2;
+
     @Option(
             names = "--churn",
             paramLabel = "0..2147483647",
@@ -124,7 +133,8 @@ public final class LargeCommand extends Measurement {
         targets.add(target);
         target.awaitReady();
         new Settling(target.name(), settle, out).inTurns(1, () -> allPhases(target, loop));
-        stores.put(target, new LargeStore(target, new Plan(objects, valueBytes, churn, rounds, length), loop));
+        Plan plan = new Plan(objects, valueBytes, batch, updateEvery, churn, rounds, length);
+        stores.put(target, new LargeStore(target, plan, loop));
         send(Signal.STOP, target);
     }
 
@@ -184,6 +194,6 @@ public final class LargeCommand extends Measurement {
     private Plan settling() {
         int few = Math.max(
                 FEWEST_OBJECTS, Math.min(objects, SETTLING_BYTES / Math.max(valueBytes, SETTLING_BYTES / 10_000)));
-        return new Plan(few, valueBytes, few, 1, Duration.ofSeconds(1));
+        return new Plan(few, valueBytes, batch, updateEvery, few, 1, Duration.ofSeconds(1));
     }
 }

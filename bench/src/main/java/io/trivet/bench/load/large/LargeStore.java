@@ -51,11 +51,13 @@ final class LargeStore implements AutoCloseable {
     /**
      * How much is done.
      *
+     * @param batch how many objects one call creates
+     * @param updateEvery of how many objects one is updated
      * @param churn how many updates the last phase makes
      * @param rounds into how many turns each phase is divided
      * @param length of a turn that reads
      */
-    record Plan(int objects, int valueBytes, int churn, int rounds, Duration length) {}
+    record Plan(int objects, int valueBytes, int batch, int updateEvery, int churn, int rounds, Duration length) {}
 
     /** Takes a system whose processes are running. */
     LargeStore(GrpcTarget target, Plan plan, EventLoop loop) {
@@ -64,7 +66,7 @@ final class LargeStore implements AutoCloseable {
         this.loop = loop;
         this.pods = new Pods(plan.objects(), plan.valueBytes());
         this.creations = shuffled(pods.count(), 1);
-        this.updates = shuffled(Math.min(pods.count() / 2, MOST_UPDATES), 2);
+        this.updates = shuffled(Math.min(pods.count() / plan.updateEvery(), MOST_UPDATES), plan.updateEvery());
         IntStream.range(0, MOST_CLIENTS)
                 .forEach(client -> clients.add(new PodClient(target.channels().acquire(loop, client), pods)));
         if (clients.get(0).counted().join() != 0) {
@@ -89,9 +91,10 @@ final class LargeStore implements AutoCloseable {
     Figures turn(Phase phase, int round) {
         prepare(phase, round);
         long before = diskBytes();
+        long writesBefore = pods.writes();
         try (Meter meter = new Meter(target)) {
             Turn.Result result = Turn.run(loop, phase.clients(), calls(phase, round));
-            long sent = phase.writes() ? result.micros().getTotalCount() * pods.bytes() : 0;
+            long sent = (pods.writes() - writesBefore) * pods.bytes();
             return new Figures(result, sent, diskBytes() - before, meter.read());
         }
     }
@@ -113,12 +116,12 @@ final class LargeStore implements AutoCloseable {
 
     private Turn.Calls calls(Phase phase, int round) {
         return switch (phase) {
-            case CREATE -> writes(creations, round);
+            case CREATE -> writes(creations, round, plan.batch());
             case GET -> reads(client -> client.get(any(pods.count()), 1));
             case PAGE -> reads(client -> client.page(any(pods.count()), 0));
             case COUNT -> reads(PodClient::count);
-            case UPDATE -> writes(updates, round);
-            case PAST_PAGE -> reads(client -> client.page(any(2 * updates.size()), revisionBeforeUpdates));
+            case UPDATE -> writes(updates, round, 1);
+            case PAST_PAGE -> reads(client -> client.page(any(plan.updateEvery() * updates.size()), revisionBeforeUpdates));
             case CHURN -> churn();
         };
     }
@@ -127,14 +130,20 @@ final class LargeStore implements AutoCloseable {
         return ThreadLocalRandom.current().nextInt(count);
     }
 
-    /** This round's share of some objects. */
-    private Turn.Calls writes(List<Integer> all, int round) {
+    /** This round's share of some objects, so many in a call. */
+    private Turn.Calls writes(List<Integer> all, int round, int batch) {
         int rounds = plan.rounds();
         Iterator<Integer> share = all.subList(
                         all.size() / rounds * round,
                         round == rounds - 1 ? all.size() : all.size() / rounds * (round + 1))
                 .iterator();
-        return client -> share.hasNext() ? write(client, share.next()) : null;
+        return client -> {
+            List<Integer> some = new ArrayList<>();
+            while (some.size() < batch && share.hasNext()) {
+                some.add(share.next());
+            }
+            return some.isEmpty() ? null : write(client, some);
+        };
     }
 
     /** Each client has its own objects, so that none has a conflict. */
@@ -142,11 +151,11 @@ final class LargeStore implements AutoCloseable {
         AtomicInteger left = new AtomicInteger(Math.max(1, plan.churn() / plan.rounds()));
         int each = pods.count() / MOST_CLIENTS;
         return client ->
-                left.getAndDecrement() > 0 ? write(client, random.nextInt(each) * MOST_CLIENTS + client) : null;
+                left.getAndDecrement() > 0 ? write(client, List.of(random.nextInt(each) * MOST_CLIENTS + client)) : null;
     }
 
-    private Turn.Call write(int client, int pod) {
-        return () -> clients.get(client).write(pod);
+    private Turn.Call write(int client, List<Integer> some) {
+        return () -> clients.get(client).write(some);
     }
 
     /** A lone client asks the members in turn, as etcd's own client does. */

@@ -12,7 +12,7 @@ enum Phase {
 
     COUNT("counts", 1),
 
-    /** Updates every second object, from the first key on. */
+    /** Updates every second object by default, from the first key on. */
     UPDATE("updates", 16),
 
     /** Reads 500 of these objects as they were before, with the count of all that follow. */
@@ -35,9 +35,5 @@ enum Phase {
 
     int clients() {
         return clients;
-    }
-
-    boolean writes() {
-        return this == CREATE || this == UPDATE || this == CHURN;
     }
 }

@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.trivet.bench.load.etcd.EtcdGrpc;
 import io.trivet.bench.load.etcd.GrpcCalls;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -41,14 +42,18 @@ final class PodClient {
         this.pods = pods;
     }
 
-    /** Creates an object, or updates it. */
-    CompletableFuture<Void> write(int pod) {
-        ByteString key = Pods.key(pod);
+    /** Creates some objects, or updates them, in one transaction. */
+    CompletableFuture<Void> write(List<Integer> some) {
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        for (int each : some) {
+            ByteString key = Pods.key(each);
+            ByteString value = pods.value(each, pods.version(each) + 1);
+            request.addCompare(EtcdGrpc.unchanged(key, pods.revision(each)))
+                    .addSuccess(RequestOp.newBuilder()
+                            .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value)));
+        }
+        int pod = some.get(0);
         int version = pods.version(pod) + 1;
-        TxnRequest.Builder request = TxnRequest.newBuilder()
-                .addCompare(EtcdGrpc.unchanged(key, pods.revision(pod)))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(pods.value(pod, version))));
         if (version > 1) {
             request.addFailure(RequestOp.newBuilder().setRequestRange(one(pod)));
         }
@@ -56,7 +61,7 @@ final class PodClient {
                 .thenCompose(response -> response.getSucceeded()
                         ? CompletableFuture.completedFuture(response.getHeader().getRevision())
                         : get(pod, version)) // an attempt that seemed to fail has written it
-                .thenAccept(revision -> pods.written(pod, revision));
+                .thenAccept(revision -> some.forEach(each -> pods.written(each, revision)));
     }
 
     /** Reads an object; the result is its revision. */

@@ -22,6 +22,7 @@ final class Pods {
 
     private final long[] revisions;
     private long newest;
+    private long writes;
 
     Pods(int count, int valueBytes) {
         this.valueBytes = valueBytes;
@@ -64,7 +65,13 @@ final class Pods {
         return newest;
     }
 
+    /** How many objects were written so far. */
+    long writes() {
+        return writes;
+    }
+
     void written(int pod, long revision) {
+        writes++;
         versions[pod]++;
         revisions[pod] = revision;
         newest = Math.max(newest, revision);
