@@ -139,6 +139,7 @@ final class Start {
         return new StoreOptions(
                 storage.blockCacheBytes(),
                 storage.rowCacheBytes(),
+                storage.valueCacheBytesWith(Runtime.getRuntime().maxMemory()),
                 storage.writeBufferBytes(),
                 OpenFiles.ofProcess().forStore());
     }

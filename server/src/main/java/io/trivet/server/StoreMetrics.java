@@ -35,6 +35,8 @@ final class StoreMetrics {
         figure("trivet.store.block.cache.bytes", "Blocks of table files in memory", StoreFigures::blockCacheBytes);
         rowCache("hit", Store::rowCacheHits);
         rowCache("miss", Store::rowCacheMisses);
+        valueCache("hit", Store::valueCacheHits);
+        valueCache("miss", Store::valueCacheMisses);
         figure(
                 "trivet.store.tables.bytes",
                 "Table files and blob files that make up the present state",
@@ -70,6 +72,16 @@ final class StoreMetrics {
         metrics.count(
                 "trivet.store.row.cache.lookups",
                 "Look-ups of current records in the cache of short ones",
+                store,
+                lookUps,
+                "result",
+                result);
+    }
+
+    private void valueCache(String result, ToDoubleFunction<Store> lookUps) {
+        metrics.count(
+                "trivet.store.value.cache.lookups",
+                "Look-ups of long values in their cache",
                 store,
                 lookUps,
                 "result",

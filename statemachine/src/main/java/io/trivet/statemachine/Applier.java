@@ -414,6 +414,7 @@ final class Applier {
         pending.write();
         published.publishRare(database);
         if (step.replacesRecords()) {
+            database.forgetCachedValues(); // the next migration numbers its values from the start again
             published.rewritten();
             published.replaced();
         }

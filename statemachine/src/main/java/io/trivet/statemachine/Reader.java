@@ -1,5 +1,7 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.cache.ValueRef;
+import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
@@ -72,10 +74,20 @@ final class Reader {
             return RecordCodec.decode(row);
         }
         LongValues.spendFor(row);
+        ValueRef ref = LongValues.ref(row);
+        ValueCache.Generation cache = database.cachedValues(); // before the look-up, so that it is not a later one
+        byte[] cached = cache.get(ref);
+        if (cached != null) {
+            return LongValues.record(row, cached);
+        }
         byte[] key = LongValues.key(row);
         Found found = files ? new Found(database.get(Family.VALUES, key)) : database.tryGet(Family.VALUES, key);
         byte[] value = found == null ? null : found.row();
-        return value == null ? null : LongValues.record(row, value);
+        if (value == null) {
+            return null;
+        }
+        cache.put(ref, value);
+        return LongValues.record(row, value);
     }
 
     private Read readInView(byte[] key) {

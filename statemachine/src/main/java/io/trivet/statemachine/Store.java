@@ -1,5 +1,6 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -58,6 +59,7 @@ public final class Store implements AutoCloseable {
     private final String clusterId;
     private final StoreOptions options;
     private final RowCache rows;
+    private final ValueCache values;
 
     /** Held for reading while the database is in use, for writing while it is closed or swapped. */
     private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
@@ -71,8 +73,14 @@ public final class Store implements AutoCloseable {
         this.clusterId = clusterId;
         this.options = options;
         this.rows = new RowCache(options.rowCacheBytes());
-        this.live = OpenStore.open(folder.live(), clusterId, options, rows);
-        live.published().listen(listeners);
+        this.values = new ValueCache(options.valueCacheBytes());
+        this.live = attached(OpenStore.open(folder.live(), clusterId, options, rows));
+    }
+
+    private OpenStore attached(OpenStore opened) {
+        opened.database().cacheValuesIn(values);
+        opened.published().listen(listeners);
+        return opened;
     }
 
     /**
@@ -339,8 +347,7 @@ public final class Store implements AutoCloseable {
             folder.retire();
             folder.promote();
             rows.clear();
-            live = OpenStore.open(folder.live(), clusterId, options, rows);
-            live.published().listen(listeners);
+            live = attached(OpenStore.open(folder.live(), clusterId, options, rows));
             closed = false;
         } finally {
             inUse.writeLock().unlock();
@@ -376,8 +383,7 @@ public final class Store implements AutoCloseable {
         OpenStore.clear(live.database(), clusterId);
         rows.clear();
         listeners.clear();
-        live = OpenStore.of(live.database(), clusterId, options, rows);
-        live.published().listen(listeners);
+        live = attached(OpenStore.of(live.database(), clusterId, options, rows));
     }
 
     /** Gives back the disk space of some deleted rows. Any thread; may take long, and ends early when the store is closed or replaced. */
@@ -448,6 +454,16 @@ public final class Store implements AutoCloseable {
     /** How many were not, and went to the database. Any thread. */
     public long rowCacheMisses() {
         return rows.misses();
+    }
+
+    /** How many look-ups of long values, since the start, were in their cache. Any thread. */
+    public long valueCacheHits() {
+        return values.hits();
+    }
+
+    /** How many were not, and went to the database. Any thread. */
+    public long valueCacheMisses() {
+        return values.misses();
     }
 
     /** Puts everything applied on disk and frees everything native. A second call does nothing. */

@@ -112,6 +112,7 @@ public final class ConfigLoader {
                 new Storage(
                         values.require(Settings.BLOCK_CACHE),
                         values.require(Settings.ROW_CACHE),
+                        values.require(Settings.VALUE_CACHE),
                         values.require(Settings.WRITE_BUFFER),
                         values.require(Settings.REPAIR),
                         values.require(Settings.MAX_REPAIRS)),

@@ -318,6 +318,11 @@ public final class Settings {
             size("1MiB", "1GiB"),
             "48MiB",
             "Memory for caching current records of up to about 300 bytes, including the key.");
+    static final Setting<Long> VALUE_CACHE = setting(
+            "storage.value_cache",
+            size("1MiB", "64GiB"),
+            "64MiB",
+            "Memory for caching values of 1 KiB or more. Capped at (heap size - row_cache) / 6.");
     static final Setting<Long> WRITE_BUFFER =
             setting("storage.write_buffer", size("1MiB", "1GiB"), "32MiB", "Memory for data not yet written to disk.");
 

@@ -120,6 +120,7 @@ final class Samples {
         good.put("retention.interval", "31s");
         good.put("storage.block_cache", "17MiB");
         good.put("storage.row_cache", "18MiB");
+        good.put("storage.value_cache", "19MiB");
         good.put("storage.write_buffer", "33MiB");
         good.put("storage.repair", "false");
         good.put("storage.max_repairs_per_day", "5");

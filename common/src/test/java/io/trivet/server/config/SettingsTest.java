@@ -146,7 +146,7 @@ class SettingsTest {
                         290L << 30,
                         291L << 20),
                 new Retention(30, Duration.ofMinutes(31), Duration.ofSeconds(31)),
-                new Storage(17L << 20, 18L << 20, 33L << 20, false, 5),
+                new Storage(17L << 20, 18L << 20, 19L << 20, 33L << 20, false, 5),
                 new Audit(Path.of("/var/log/trivet/audit.log"), true, true, 34L << 20, 35));
 
         assertEquals(expected, ConfigLoader.load(file(Samples.GOOD), List.of()));

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.DamagedException;
@@ -98,6 +99,7 @@ public final class Database implements RowSource, AutoCloseable {
     /** How many bytes of long values were deleted since it was opened. Written under {@link #writing}. */
     private final AtomicLong deletedValueBytes = new AtomicLong();
 
+    private volatile ValueCache.Generation cachedValues = new ValueCache(0).renew();
     private volatile boolean closed;
 
     private enum Mode {
@@ -205,6 +207,21 @@ public final class Database implements RowSource, AutoCloseable {
             closed = true;
             natives.close();
         }
+    }
+
+    /** Has its long values cached from now on, beginning with none. Views that are open do without. */
+    public void cacheValuesIn(ValueCache cache) {
+        cachedValues = cache.renew();
+    }
+
+    /** The thread that writes must call this between deleting a long value and writing another one under its key. */
+    public void forgetCachedValues() {
+        cachedValues = cachedValues.next();
+    }
+
+    @Override
+    public ValueCache.Generation cachedValues() {
+        return cachedValues;
     }
 
     boolean isClosed() {
@@ -521,10 +538,18 @@ public final class Database implements RowSource, AutoCloseable {
 
     /** The database at one moment. One thread. */
     public final class View implements RowSource, AutoCloseable {
+        /** Taken before the snapshot, so that it is never of a later generation. */
+        private final ValueCache.Generation cached = cachedValues;
+
         private final Snapshot snapshot = rocks.getSnapshot();
         private final ReadOptions options = new ReadOptions().setSnapshot(snapshot);
 
         private View() {}
+
+        @Override
+        public ValueCache.Generation cachedValues() {
+            return cached;
+        }
 
         @Override
         public byte @Nullable [] get(Family family, byte[] key) {

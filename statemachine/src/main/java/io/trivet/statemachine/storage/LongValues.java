@@ -1,12 +1,13 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ public final class LongValues {
     private final RowSource rows;
 
     /** Values that are in a batch, and not in the database yet. */
-    private final Map<ByteBuffer, byte[]> unwritten = new HashMap<>();
+    private final Map<ValueRef, byte[]> unwritten = new LinkedHashMap<>();
 
     /** @param rows a view, or the database for the apply thread: no compaction may delete the value of a row that was read */
     public LongValues(RowSource rows) {
@@ -38,6 +39,16 @@ public final class LongValues {
         return Keys.change(version.modRevision(), version.ordinal());
     }
 
+    /** Names the value of a row that has it apart. */
+    public static ValueRef ref(byte[] row) {
+        Version version = Version.of(row);
+        return new ValueRef(version.modRevision(), version.ordinal(), RecordCodec.bytesApart(row));
+    }
+
+    private static byte[] key(ValueRef ref) {
+        return Keys.change(ref.revision(), ref.ordinal());
+    }
+
     /**
      * The record of a row, with its value.
      *
@@ -45,19 +56,19 @@ public final class LongValues {
      */
     public KeyRecord record(byte[] row) {
         spendFor(row);
-        return RecordCodec.isValueApart(row) ? record(row, value(row)) : RecordCodec.decode(row);
+        return RecordCodec.isValueApart(row) ? record(row, value(ref(row), true)) : RecordCodec.decode(row);
     }
 
     /** The record of a row whose value was looked up at its {@link #key}. */
     public static KeyRecord record(byte[] row, byte[] value) {
-        return RecordCodec.decode(ByteBuffer.wrap(row), checked(row, value));
+        return RecordCodec.decode(ByteBuffer.wrap(row), checked(ref(row), value));
     }
 
     /** As {@link #record(byte[])}, but only what a range needs. */
     public RecordFields fields(byte[] row) {
         spendFor(row);
         RecordFields fields = RecordCodec.fields(row);
-        return RecordCodec.isValueApart(row) ? fields.withValue(value(row)) : fields;
+        return RecordCodec.isValueApart(row) ? fields.withValue(value(ref(row), true)) : fields;
     }
 
     /** Counts a row with its value against the thread's {@link ReadBudget}. */
@@ -65,9 +76,9 @@ public final class LongValues {
         ReadBudget.spend((long) row.length + (RecordCodec.isValueApart(row) ? RecordCodec.bytesApart(row) : 0));
     }
 
-    /** A row with its value in it; null for none. */
+    /** A row with its value in it; null for none. It is for watches, which read a value once, so the cache does not take it in. */
     public byte @Nullable [] whole(byte @Nullable [] row) {
-        return row == null || !RecordCodec.isValueApart(row) ? row : RecordCodec.whole(row, value(row));
+        return row == null || !RecordCodec.isValueApart(row) ? row : RecordCodec.whole(row, value(ref(row), false));
     }
 
     /** A change with the whole row that it superseded. */
@@ -78,16 +89,34 @@ public final class LongValues {
                 : new Change(change.kind(), change.key(), whole(previous));
     }
 
-    private byte[] value(byte[] row) {
-        byte[] key = key(row);
-        byte[] value = unwritten.isEmpty() ? null : unwritten.get(ByteBuffer.wrap(key));
-        return checked(row, value != null ? value : rows.get(Family.VALUES, key));
+    /**
+     * Copies a value to a place in an array.
+     *
+     * @throws StoreException when it is missing
+     */
+    public void read(ValueRef ref, byte[] into, int at) {
+        if (!rows.cachedValues().read(ref, into, at)) {
+            System.arraycopy(load(ref, true), 0, into, at, ref.length());
+        }
     }
 
-    private static byte[] checked(byte[] row, byte @Nullable [] value) {
-        if (value == null || value.length != RecordCodec.bytesApart(row)) {
-            throw new StoreException("the store has lost the value of revision "
-                    + Version.of(row).modRevision());
+    private byte[] value(ValueRef ref, boolean fillsCache) {
+        byte[] value = unwritten.isEmpty() ? null : unwritten.get(ref);
+        value = value != null ? value : rows.cachedValues().get(ref);
+        return value != null ? value : load(ref, fillsCache);
+    }
+
+    private byte[] load(ValueRef ref, boolean fillsCache) {
+        byte[] value = checked(ref, rows.get(Family.VALUES, key(ref)));
+        if (fillsCache) {
+            rows.cachedValues().put(ref, value);
+        }
+        return value;
+    }
+
+    private static byte[] checked(ValueRef ref, byte @Nullable [] value) {
+        if (value == null || value.length != ref.length()) {
+            throw new StoreException("the store has lost the value of revision " + ref.revision());
         }
         return value;
     }
@@ -100,11 +129,11 @@ public final class LongValues {
         if (whole.length - valueStart < MIN_BYTES) {
             return whole;
         }
-        byte[] key = key(whole);
+        byte[] row = RecordCodec.withValueApart(whole, valueStart);
         byte[] value = Arrays.copyOfRange(whole, valueStart, whole.length);
-        batch.put(Family.VALUES, key, value);
-        unwritten.put(ByteBuffer.wrap(key), value);
-        return RecordCodec.withValueApart(whole, valueStart);
+        batch.put(Family.VALUES, key(row), value);
+        unwritten.put(ref(row), value);
+        return row;
     }
 
     /** The row to store for a whole row that takes the place of a stored one with the same change and value. */
@@ -116,6 +145,7 @@ public final class LongValues {
 
     /** Everything that was put into a batch is in the database now. */
     public void written() {
+        unwritten.forEach(rows.cachedValues()::put);
         unwritten.clear();
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.storage.Database.Family;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,9 @@ public interface RowSource {
 
     /** The rows from a key on and before another, null for no end. */
     Cursor rows(Family family, byte[] from, byte @Nullable [] before);
+
+    /** The cache of these rows' long values. Only {@link LongValues} uses it: the methods above always ask RocksDB. */
+    ValueCache.Generation cachedValues();
 
     /** A row as it is stored. */
     record Row(byte[] key, byte[] value) {}

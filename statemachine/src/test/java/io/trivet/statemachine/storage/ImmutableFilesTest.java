@@ -25,7 +25,7 @@ class ImmutableFilesTest {
     void when_thereAreMoreTableFilesThanMayBeOpen_then_allAreRead_andFewStayOpen(@TempDir Path parent)
             throws IOException {
         Path folder = parent.toRealPath().resolve("store");
-        try (Database database = Database.create(folder, new StoreOptions(1 << 20, 1 << 20, 1 << 20, OPEN_FILES))) {
+        try (Database database = Database.create(folder, new StoreOptions(1 << 20, 1 << 20, 0, 1 << 20, OPEN_FILES))) {
             for (byte i = 0; i < TABLES; i++) { // RocksDB does not merge files whose keys do not overlap
                 try (Batch batch = database.batch()) {
                     batch.put(Family.CHANGES, new byte[] {i}, new byte[] {i});
