@@ -1,5 +1,10 @@
 package io.trivet.statemachine;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.List;
+import io.trivet.statemachine.storage.LongValues;
+import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -27,13 +32,37 @@ public final class HeldView implements AutoCloseable {
      * read: each revision that it has is the same there.
      */
     public ListResult list(ListRequest request) {
-        return store.use(live -> {
+        return orNow(ifHeld(live -> Lister.rows(view, live.counts(), request)), request);
+    }
+
+    /** As {@link #list}, but long values may be left {@link ListResult.Unread}, for {@link #readValues}. */
+    public ListResult outline(ListRequest request) {
+        return orNow(ifHeld(live -> Lister.outline(view, live.counts(), request)), request);
+    }
+
+    private ListResult orNow(@Nullable ListResult held, ListRequest request) {
+        return held != null ? held : store.view(now -> now.list(request));
+    }
+
+    /** Where in an array a value belongs. */
+    public record Gap(int at, ValueRef value) {}
+
+    /** Copies values that {@link #outline} has named into an array. Returns false after {@link Store#replaceWith}: list them again. */
+    public boolean readValues(List<Gap> gaps, byte[] into) {
+        return ifHeld(live -> {
+                    LongValues values = new LongValues(view);
+                    gaps.forEach(gap -> values.read(gap.value(), into, gap.at()));
+                    return into;
+                })
+                != null;
+    }
+
+    /** Null if the view has ended. */
+    private <T> @Nullable T ifHeld(Function<OpenStore, T> read) {
+        return store.<@Nullable T>use(live -> {
             synchronized (this) {
-                if (!isClosed && live.database() == database) {
-                    return Lister.rows(view, live.counts(), request);
-                }
+                return !isClosed && live.database() == database ? read.apply(live) : null;
             }
-            return store.view(now -> now.list(request));
         });
     }
 

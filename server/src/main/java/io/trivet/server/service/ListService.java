@@ -191,6 +191,12 @@ public final class ListService implements AutoCloseable {
         }
     }
 
+    /** See {@link HeldView#readValues}. */
+    boolean readValues(HeldView view, List<HeldView.Gap> gaps, byte[] into) {
+        requireTime(null);
+        return keys.fromStore(() -> view.readValues(gaps, into));
+    }
+
     private void requireTime(@Nullable Deadline deadline) {
         if (stopping) {
             throw FailureException.stopping();

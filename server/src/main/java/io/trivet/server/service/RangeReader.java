@@ -37,6 +37,7 @@ public final class RangeReader implements AutoCloseable {
     private final RangeFilter filter;
 
     private @Nullable Deadline deadline;
+    private boolean skipsLongValues;
     private FilteredRecords filtered;
     private @Nullable KeyRange rest;
 
@@ -152,7 +153,7 @@ public final class RangeReader implements AutoCloseable {
             return;
         }
         ListRequest request = filtered.request(from, revision).withMaxBytes(bytes);
-        ListResult.Page page = lists.page(view::list, request, deadline);
+        ListResult.Page page = lists.page(skipsLongValues ? view::outline : view::list, request, deadline);
         filtered.add(page);
         if (filtered.isSorted() && filtered.bytes() > MAX_SORTED_BYTES) {
             throw tooLarge(MAX_SORTED_BYTES);
@@ -199,6 +200,19 @@ public final class RangeReader implements AutoCloseable {
         }
     }
 
+    /**
+     * Until {@link #goTo}, parts may have records that are {@link ListResult.Unread}; they end where they would otherwise. Call it after
+     * the first part, which is all of a sorted range.
+     */
+    public void skipLongValues() {
+        skipsLongValues = true;
+    }
+
+    /** Copies values that were skipped into an array. Returns false if their part has to be read again, as a snapshot was installed. */
+    public boolean readValues(List<HeldView.Gap> gaps, byte[] into) {
+        return gaps.isEmpty() || lists.readValues(view, gaps, into);
+    }
+
     /** The place before the first part. */
     public Position start() {
         return new Position(new FilteredRecords(filter), range, 0, false);
@@ -207,6 +221,7 @@ public final class RangeReader implements AutoCloseable {
     /** Goes on from another place, at the same moment and without a deadline. Parts of the same size have the same records as before. */
     public void goTo(Position position) {
         deadline = null;
+        skipsLongValues = false;
         known = hasEnded() ? (Long) count() : known; // so that the records behind the limit are counted only once
         filtered = new FilteredRecords(position.filtered);
         rest = position.rest;

@@ -167,8 +167,7 @@ public final class FilteredRecords {
     }
 
     private static long bytes(Found found) {
-        RecordFields record = found.fields();
-        return ITEM_BYTES + found.key().length + record.valueLength() + record.contentTypeLength();
+        return ITEM_BYTES + found.key().length + found.valueLength() + found.fields().contentTypeLength();
     }
 
     /** About how many bytes the records take that it keeps now. */

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.list;
 
+import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordFields;
@@ -42,6 +43,11 @@ public sealed interface ListResult {
         RecordFields fields();
 
         Found withoutValue();
+
+        /** How long its value is, also if that was not read. */
+        default int valueLength() {
+            return fields().valueLength();
+        }
     }
 
     /** A key and its record. */
@@ -62,6 +68,19 @@ public sealed interface ListResult {
         @Override
         public Row withoutValue() {
             return new Row(key, fields.withoutValue());
+        }
+    }
+
+    /** A {@link Row} whose long value was not read: its fields have an empty one. */
+    record Unread(byte[] key, RecordFields fields, ValueRef value) implements Found {
+        @Override
+        public Row withoutValue() {
+            return new Row(key, fields.withoutValue());
+        }
+
+        @Override
+        public int valueLength() {
+            return value.length();
         }
     }
 

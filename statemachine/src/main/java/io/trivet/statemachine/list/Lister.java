@@ -1,5 +1,6 @@
 package io.trivet.statemachine.list;
 
+import io.trivet.statemachine.list.ListResult.Unread;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -73,6 +74,16 @@ public final class Lister {
         return list(view, counts, request, (key, row) -> new Row(key, fields.apply(row)));
     }
 
+    /** As {@link #rows}, with the same pages, but a record whose value is stored apart is {@link Unread}. */
+    public static ListResult outline(View view, RangeCounts counts, ListRequest request) {
+        if (request.detail() != Detail.RECORD) {
+            return rows(view, counts, request);
+        }
+        return list(view, counts, request, (key, row) -> RecordCodec.isValueApart(row)
+                ? new Unread(key, RecordCodec.fields(row), LongValues.ref(row))
+                : new Row(key, RecordCodec.fields(row)));
+    }
+
     private static ListResult list(View view, RangeCounts counts, ListRequest request, Decoder decoder) {
         StoreState state = Meta.state(view);
         long revision = request.revision() == 0 ? state.revision() : request.revision();
@@ -141,7 +152,7 @@ public final class Lister {
             return;
         }
         Found found = decoder.decode(walk.key(), row);
-        bytes += walk.key().length + found.fields().valueLength();
+        bytes += walk.key().length + found.valueLength();
         entries.add(found);
     }
 

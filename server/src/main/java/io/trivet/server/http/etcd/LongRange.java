@@ -81,11 +81,12 @@ final class LongRange implements RangeAnswer {
         return range;
     }
 
-    /** One message. Its length comes before it, so all is read before it is sent. What cannot be kept meanwhile is read twice. */
+    /** One message. Its length comes before it, so all rows are read before it is sent, but no long values. Rows that cannot be kept meanwhile are read twice. */
     @Override
     public CompletableFuture<Response> overGrpc() {
         long firstBytes = first.stream().mapToLong(this::keep).sum();
         first.clear();
+        reader.skipLongValues();
         return reader.sum(context.executor(), Body.Parts.BYTES, context.timeout(), this::keep)
                 .thenApply(rest -> {
                     long length = firstBytes + rest;
@@ -103,10 +104,10 @@ final class LongRange implements RangeAnswer {
                 });
     }
 
-    /** Keeps a part if it can, and returns how many bytes it takes in the message. */
+    /** Keeps a part's outline if it can, and returns how many bytes the part takes in the message. */
     private long keep(Part part) {
         RangePart message = of(part);
-        kept.offer(message.length(), message::fields, part.behind());
+        kept.offer(message.outlineLength(), message::outline, part.behind());
         return message.length();
     }
 
@@ -187,7 +188,7 @@ final class LongRange implements RangeAnswer {
             if (position.isEnd()) {
                 return null;
             }
-            Encoded<Position> next = kept.poll();
+            Encoded<Position> next = nextKept();
             if (next == null) {
                 reader.goTo(position);
                 Part part = reader.next(BYTES);
@@ -196,6 +197,16 @@ final class LongRange implements RangeAnswer {
             before = position;
             position = next.behind();
             return before.isStart() ? beginning.apply(next.bytes()) : next.bytes();
+        }
+
+        private @Nullable Encoded<Position> nextKept() {
+            Encoded<Position> outline = kept.poll();
+            byte[] part = outline == null ? null : PartOutline.fill(outline.bytes(), reader);
+            if (outline == null || part == null) {
+                kept.forget();
+                return null;
+            }
+            return new Encoded<>(part, outline.behind());
         }
 
         /** The client reads nothing, so the kept parts go too. */

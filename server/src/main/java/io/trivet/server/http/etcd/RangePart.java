@@ -1,5 +1,8 @@
 package io.trivet.server.http.etcd;
 
+import java.util.ArrayList;
+import io.trivet.statemachine.list.ListResult.Unread;
+import io.trivet.statemachine.HeldView.Gap;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.trivet.etcd.KeyValue;
@@ -30,6 +33,11 @@ final class RangePart {
 
     private final int length;
 
+    /** How many records are {@link Unread}, and the length of their values. With any, only the {@link #outline} can be made. */
+    private int unread;
+
+    private int unreadBytes;
+
     /**
      * What an answer has beside its records.
      *
@@ -47,6 +55,10 @@ final class RangePart {
         for (int i = 0; i < lengths.length; i++) {
             lengths[i] = length(records.get(i));
             sum += withLength(lengths[i]);
+            if (records.get(i) instanceof Unread record) {
+                unread++;
+                unreadBytes += record.valueLength();
+            }
         }
         this.length = sum;
     }
@@ -68,6 +80,24 @@ final class RangePart {
     /** The fields alone. Those of all parts, one behind the other, are the message. */
     byte[] fields() {
         return write(new byte[length], 0, false);
+    }
+
+    int outlineLength() {
+        return PartOutline.headBytes(unread) + length - unreadBytes;
+    }
+
+    /** The {@link PartOutline} of the {@link #fields}. */
+    byte[] outline() {
+        List<Gap> gaps = new ArrayList<>(unread);
+        for (int i = 0, at = end == null ? 0 : headerLength(end); i < lengths.length; i++) {
+            at += withLength(lengths[i]);
+            if (records.get(i) instanceof Unread record) { // only the lease follows the value
+                gaps.add(new Gap(at - length(record.fields().lease()) - record.valueLength(), record.value()));
+            }
+        }
+        byte[] outline = new byte[outlineLength()];
+        PartOutline.writeHead(gaps, outline);
+        return write(outline, PartOutline.headBytes(unread), false);
     }
 
     /** A whole message of gRPC. */
@@ -116,7 +146,9 @@ final class RangePart {
         write(out, KeyValue.CREATE_REVISION_FIELD_NUMBER, record.createRevision());
         write(out, KeyValue.MOD_REVISION_FIELD_NUMBER, record.modRevision());
         write(out, KeyValue.VERSION_FIELD_NUMBER, record.version());
-        if (record.valueLength() > 0) {
+        if (found instanceof Unread) {
+            beginMessage(out, KeyValue.VALUE_FIELD_NUMBER, found.valueLength());
+        } else if (record.valueLength() > 0) {
             out.writeByteArray(KeyValue.VALUE_FIELD_NUMBER, record.bytes(), record.valueStart(), record.valueLength());
         }
         write(out, KeyValue.LEASE_FIELD_NUMBER, record.lease());
@@ -135,12 +167,16 @@ final class RangePart {
                 + length(record.createRevision())
                 + length(record.modRevision())
                 + length(record.version())
-                + (record.valueLength() > 0 ? withLength(record.valueLength()) : 0)
+                + (found.valueLength() > 0 ? withLength(found.valueLength()) : 0)
                 + length(record.lease());
     }
 
     private static int length(End end) {
-        return withLength(end.header().getSerializedSize()) + length(end.more() ? 1 : 0) + length(end.count());
+        return headerLength(end) + length(end.more() ? 1 : 0) + length(end.count());
+    }
+
+    private static int headerLength(End end) {
+        return withLength(end.header().getSerializedSize());
     }
 
     private static int length(long number) {
