@@ -72,7 +72,7 @@ public final class ListService implements AutoCloseable {
         });
     }
 
-    /** In one view, where its revision stays the newest while others write: a count of an earlier one has to read each row. */
+    /** In one view, where its revision stays the newest while others write: a count of an earlier one has to read the changes since. */
     private ListResult.Page count(ListRequest request, Deadline deadline) {
         try (HeldView view = keys.fromStore(store::hold)) {
             return page(view::list, request, deadline);

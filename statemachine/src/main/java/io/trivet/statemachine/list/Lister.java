@@ -96,11 +96,13 @@ public final class Lister {
     }
 
     private ListResult.Page page(StoreState state, long revision) {
-        KeyRange rest;
         if (request.range().isEmpty()) {
-            rest = null;
-        } else if (revision == state.revision() && isPlainCount()) {
-            RangeCounts.Counted counted = counts.count(view, state, request.range(), MAX_STEPS);
+            return new ListResult.Page(revision, state.revision(), entries, 0, null);
+        }
+        RangeCounts.Counted counted =
+                isPlainCount() ? counts.count(view, state, request.range(), revision, MAX_STEPS) : null;
+        KeyRange rest;
+        if (counted != null) {
             count = counted.count();
             rest = counted.rest();
         } else {

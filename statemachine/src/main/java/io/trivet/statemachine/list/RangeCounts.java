@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * within its range, and reads only the keys between them. Each first page of Kubernetes counts all records behind it.
  *
  * <p>All spans are of one revision. A count at a later one first corrects them by the changes since, or forgets them if these are too many
- * or compacted. So writes pay nothing, and nothing is stored. A count at an earlier revision reads all keys, also
- * if it is overtaken meanwhile. Thread-safe; for the views of one database.
+ * or compacted. So writes pay nothing, and nothing is stored. A count whose view is older than the spans reads all keys. A count
+ * of the past is that of its view, corrected by {@link CountChanges}. Thread-safe; for the views of one database.
  */
 public final class RangeCounts {
     static final int SPAN_KEYS = 1_000;
@@ -42,6 +42,9 @@ public final class RangeCounts {
     /** By their starts. None overlaps another. */
     private final TreeMap<byte[], Span> spans = new TreeMap<>(Arrays::compareUnsigned);
 
+    /** Null where the past is counted key by key. */
+    private final @Nullable CountChanges past;
+
     private long bytes;
     private long revision;
 
@@ -62,9 +65,17 @@ public final class RangeCounts {
     /** @param rest the part of the range that is not counted yet; null for none */
     record Counted(long count, @Nullable KeyRange rest) {}
 
+    public RangeCounts() {
+        this(new CountChanges());
+    }
+
+    private RangeCounts(@Nullable CountChanges past) {
+        this.past = past;
+    }
+
     /** For a transaction: where its pages end must not depend on what a replica has counted before. */
     public static RangeCounts none() {
-        return new RangeCounts();
+        return new RangeCounts(null);
     }
 
     /** Must be called before a log entry becomes visible that changes records without a change in the history. */
@@ -74,12 +85,26 @@ public final class RangeCounts {
     }
 
     /**
-     * Counts at the revision of a view.
+     * Counts at a revision that a view can read.
      *
      * @param state that of the view
      * @param maxKeys it stops soon after it has read so many
+     * @return null if the keys have to be walked, as too much has changed since
      */
-    Counted count(View view, StoreState state, KeyRange range, int maxKeys) {
+    @Nullable Counted count(View view, StoreState state, KeyRange range, long at, int maxKeys) {
+        if (at == state.revision()) {
+            return count(view, state, range, maxKeys);
+        } else if (past == null) {
+            return null;
+        }
+        Counted now = count(view, state, range, maxKeys);
+        KeyRange rest = now.rest();
+        KeyRange counted = rest == null ? range : new KeyRange(range.start(), rest.start());
+        Long added = past.addedSince(at, view, state, counted, now.count());
+        return added == null ? null : new Counted(now.count() - added, rest);
+    }
+
+    private Counted count(View view, StoreState state, KeyRange range, int maxKeys) {
         long known = 0;
         long scanned = 0;
         for (KeyRange rest = range; !rest.isEmpty(); ) {
@@ -179,7 +204,7 @@ public final class RangeCounts {
     }
 
     private void correct(Change change) {
-        int more = (change.kind().leavesRecord() ? 1 : 0) - (change.previous() == null ? 0 : 1);
+        int more = change.keysMore();
         Map.Entry<byte[], Span> before = more == 0 ? null : spans.floorEntry(change.key());
         if (before == null || !before.getValue().range().contains(change.key())) {
             return;

@@ -49,6 +49,11 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
         }
     }
 
+    /** How many more records the store has by it: 1, 0 or -1. */
+    public int keysMore() {
+        return (kind.leavesRecord() ? 1 : 0) - (previous == null ? 0 : 1);
+    }
+
     /** Whether the change has a row in {@code history}. */
     public boolean isNoted() {
         return kind != Kind.PUT
