@@ -146,6 +146,8 @@ storage:
   block_cache: 48MiB  # a size from 1MiB to 1024GiB
   # Memory for caching current records of up to about 300 bytes, including the key.
   row_cache: 48MiB  # a size from 1MiB to 1GiB
+  # Memory for caching values of 1 KiB or more. Capped at (heap size - row_cache) / 6.
+  value_cache: 64MiB  # a size from 1MiB to 64GiB
   # Memory for data not yet written to disk.
   write_buffer: 32MiB  # a size from 1MiB to 1GiB
   # Whether a node with corrupt data repairs itself at its next start.

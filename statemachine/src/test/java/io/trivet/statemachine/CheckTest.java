@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.DamagedException;
@@ -98,6 +99,25 @@ class CheckTest {
 
             long added = store.figures().blockCacheBytes() - cached;
             assertTrue(added < digest.bytes() / 10, () -> added + " of " + digest.bytes() + " bytes are cached");
+        }
+    }
+
+    @Test
+    void when_aCachedValueIsCorruptOnDisk_then_digestAndAuditFindThat() throws IOException {
+        try (Store store = open("store")) {
+            store.apply(entries());
+            store.flush();
+            Path file = store.files().stream()
+                    .filter(path -> path.toString().endsWith(".blob"))
+                    .findFirst()
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[80] ^= 1;
+            Files.write(file, bytes);
+
+            assertEquals(5_000, store.read(TestLog.key("long")).record().value().length);
+            assertThrows(StoreException.class, () -> store.view(StoreView::digest));
+            assertThrows(StoreException.class, () -> store.view(StoreView::audit));
         }
     }
 

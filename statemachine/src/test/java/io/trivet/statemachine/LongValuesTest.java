@@ -133,6 +133,33 @@ class LongValuesTest {
     }
 
     @Test
+    void when_aValueWasWrittenOrRead_then_itIsCached() {
+        apply(new Command.RaiseLevel(Level.NEWEST));
+        apply(put("k", LONG));
+        store.flush();
+        assertArrayEquals(key(LONG), store.tryRead(key("k"), false).record().value());
+        store.close();
+        open();
+        list(0, Detail.RECORD, Folding.NONE);
+        assertEquals(1, store.valueCacheMisses());
+        assertEquals(1, store.valueCacheHits());
+    }
+
+    @Test
+    void when_anotherStoreIsInstalled_then_noCachedValueStays() {
+        apply(new Command.RaiseLevel(Level.NEWEST));
+        apply(put("k", LONG));
+        String other = "w".repeat(LONG.length());
+        try (Store source = Store.open(folder.resolve("source"), "test", Rows.SMALL)) {
+            source.apply(
+                    List.of(TestLog.entry(1, new Command.RaiseLevel(Level.NEWEST)), TestLog.entry(2, put("k", other))));
+            source.checkpoint(folder.resolve("checkpoint"));
+        }
+        store.replaceWith(folder.resolve("checkpoint"));
+        assertArrayEquals(key(other), store.read(key("k")).record().value());
+    }
+
+    @Test
     void when_aValueIsLost_then_noReadTakesItForEmptyOrAbsent() {
         apply(new Command.RaiseLevel(Level.NEWEST));
         apply(put("k", LONG));

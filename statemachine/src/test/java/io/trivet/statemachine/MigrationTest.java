@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.trivet.statemachine.list.ListResult;
+import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
 import io.trivet.statemachine.checkpoint.RestoredStore;
@@ -256,6 +258,30 @@ class MigrationTest {
         assertEquals(0, store.keys());
         assertEquals(List.of(), store.view(view -> view.leases(0, 9)));
         assertEquals(51, apply(TestLog.put("a", "y")).revision());
+    }
+
+    @Test
+    void when_anotherMigrationFollowsAnAbort_then_noCachedValueIsMixedUp() {
+        ListRequest all = new ListRequest(
+                KeyRange.ALL, 0, false, ListRequest.Detail.RECORD, ListRequest.Folding.NONE, 10, 1 << 20);
+        copyLong("x");
+        try (HeldView before = store.hold()) {
+            while (store.migration() != null) {
+                step(new Abort());
+            }
+            copyLong("y");
+            ListResult.Entry old = ((ListResult.Page) before.list(all)).entries().get(0);
+            assertEquals('x', ((ListResult.Found) old).fields().bytes()[0]);
+        }
+        assertEquals("1 1 1 0 y", describe("k"));
+    }
+
+    private void copyLong(String letter) {
+        step(new Begin(50));
+        step(new Copy(
+                new Position(50, FIRST),
+                new Position(50, null),
+                List.of(record("k", 1, 1, 1, 0, letter.repeat(2_000)))));
     }
 
     @Test

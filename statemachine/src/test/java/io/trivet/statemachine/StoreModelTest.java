@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.storage.RecordFields;
+import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -36,6 +38,9 @@ class StoreModelTest {
     private static final int SHORT_LOG = 250;
     private static final int LONG_LOG = 1_000;
     private static final int LISTS = 20;
+
+    /** Its cache has room for nine long values, so it wraps all the time. */
+    private static final StoreOptions FEW_VALUES = new StoreOptions(1 << 20, 64 << 10, 10_000, 64 << 10, 512);
 
     @TempDir
     Path folder;
@@ -71,8 +76,8 @@ class StoreModelTest {
         for (Entry entry : log.entries) {
             expected.add(model.apply(entry.index(), entry.term(), ProposalCodec.decode(entry.data())));
         }
-        byte[] first = applyWithRestarts(log, expected, 1 + random.nextInt(60));
-        byte[] second = applyWithRestarts(log, expected, 1 + random.nextInt(8));
+        byte[] first = applyWithRestarts(log, expected, 1 + random.nextInt(60), Rows.SMALL);
+        byte[] second = applyWithRestarts(log, expected, 1 + random.nextInt(8), FEW_VALUES);
         assertArrayEquals(first, second, "digests of the same log");
         assertArrayEquals(applyAtOnce(log, expected, model), first, "digest of the log applied in one batch");
     }
@@ -95,9 +100,9 @@ class StoreModelTest {
     }
 
     /** Applies a log in random batches; checks against the model of what is applied at every restart. */
-    private byte[] applyWithRestarts(TestLog log, List<List<Outcome>> expected, int maxBatch) throws IOException {
+    private byte[] applyWithRestarts(TestLog log, List<List<Outcome>> expected, int maxBatch, StoreOptions options) throws IOException {
         Path live = newFolder();
-        Store store = Store.open(live, "test", Rows.SMALL);
+        Store store = Store.open(live, "test", options);
         int applied = 0;
         while (applied < log.entries.size()) {
             int end = Math.min(log.entries.size(), applied + 1 + random.nextInt(maxBatch));
@@ -108,14 +113,14 @@ class StoreModelTest {
             int event = random.nextInt(150);
             if (event < 3) {
                 store.close();
-                store = Store.open(live, "test", Rows.SMALL);
+                store = Store.open(live, "test", options);
                 assertEquals(log.entries.get(applied - 1).index(), store.appliedIndex(), "after a clean restart");
             } else if (event < 6) {
                 Path crashed = newFolder();
                 Rows.copyAsCrashed(live, crashed);
                 store.close();
                 live = crashed;
-                store = Store.open(live, "test", Rows.SMALL);
+                store = Store.open(live, "test", options);
                 applied = log.entries.size() - log.after(store.appliedIndex()).size();
                 requireSame(store, prefix(log, applied));
             } else if (event < 8) {
@@ -203,11 +208,33 @@ class StoreModelTest {
         } while (page.rest() != null);
         assertEquals(expected, listed, request.toString());
         requireSameSelection(store, model, range, revision);
+        requireSameOutline(store, model, range, revision);
         ListRequest counting = new ListRequest(range, revision, request.reverse(), Detail.COUNT, folding, 1, 1);
         assertEquals(
                 expected.size(),
                 ((ListResult.Page) store.view(view -> view.list(counting))).count(),
                 request.toString());
+    }
+
+    /** A list whose long values are read afterwards, and a plain count, which uses what earlier ones have read. */
+    private static void requireSameOutline(Store store, Model model, KeyRange range, long revision) {
+        try (HeldView view = store.hold()) {
+            ListRequest all = new ListRequest(range, revision, false, Detail.RECORD, Folding.NONE, 1_000, 1 << 30);
+            List<ListResult.Entry> entries = ((ListResult.Page) view.outline(all)).entries();
+            assertEquals(ModelList.of(model, all).size(), entries.size());
+            for (ListResult.Entry entry : entries) {
+                ListResult.Found found = (ListResult.Found) entry;
+                RecordFields fields = found.fields();
+                byte[] value = Arrays.copyOfRange(
+                        fields.bytes(), fields.valueStart(), fields.valueStart() + found.valueLength());
+                if (found instanceof ListResult.Unread unread) {
+                    assertTrue(view.readValues(List.of(new HeldView.Gap(0, unread.value())), value));
+                }
+                assertArrayEquals(model.readAt(found.key(), revision).value(), value);
+            }
+            ListRequest counting = new ListRequest(range, revision, false, Detail.COUNT, Folding.NONE, 1, 1);
+            assertEquals(entries.size(), ((ListResult.Page) view.list(counting)).count());
+        }
     }
 
     /** A filter that is read a page at a time, beside all records of the range in the model. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.util.Map;
+import java.util.TreeMap;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -74,6 +76,37 @@ class RangeCountsTest {
     }
 
     @Test
+    void when_aQuarterHasChanged_then_aCountOfThePastReadsFewKeys() {
+        long earlier = store.revision();
+        for (int from = 0; from < 8 * KEYS; from += 32_000) {
+            put(IntStream.range(0, 1_000).map(i -> 32 * i + i % 2), from);
+        }
+        delete(16, 800);
+        assertEquals(KEYS, count(at(earlier, this::list), 0, 8 * KEYS));
+
+        ListResult.Page page = (ListResult.Page) at(earlier, this::list).apply(counting(KeyRange.ALL));
+        assertNull(page.rest());
+        assertEquals(KEYS, page.count());
+    }
+
+    /** More creations than one count reads, or than are remembered. */
+    @Test
+    @Tag("gate")
+    void when_veryManyKeysWereCreated_then_countsOfThePastAreRight() {
+        Map<Long, Integer> counts = new TreeMap<>(Map.of(store.revision(), KEYS));
+        for (int round = 1; round <= 6; round++) {
+            for (int from = 0; from < 8 * KEYS; from += 8_000) {
+                int offset = from + round;
+                transact(IntStream.range(0, 1_000)
+                        .mapToObj(i -> putOperation(offset + 8 * i))
+                        .toArray(Operation[]::new));
+            }
+            counts.put(store.revision(), (round + 1) * KEYS);
+            counts.forEach((revision, keys) -> assertEquals((long) keys, count(at(revision, this::list), 0, 8 * KEYS)));
+        }
+    }
+
+    @Test
     void when_changesSinceAreCompacted_then_keysAreCountedAgain() {
         count(this::list, 0, 8 * KEYS);
 
@@ -89,13 +122,23 @@ class RangeCountsTest {
     void when_keysComeAndGo_then_eachViewCountsItsOwn() {
         long seed = Long.getLong("trivet.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         Random random = new Random(seed);
+        TreeMap<Long, BitSet> past = new TreeMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             BitSet before = (BitSet) present.clone();
+            past.put(store.revision(), before);
             try (HeldView earlier = store.hold()) {
                 change(random);
                 int from = random.nextInt(8 * KEYS);
                 int to = random.nextBoolean() ? 9 * KEYS : random.nextInt(from, 8 * KEYS);
                 assertEquals(present.get(from, to).cardinality(), count(this::list, from, to), "seed " + seed);
+                past.headMap(store.compactedRevision()).clear();
+                if (!past.isEmpty()) {
+                    Map.Entry<Long, BitSet> then = past.ceilingEntry(random.nextLong(past.firstKey(), past.lastKey() + 1));
+                    assertEquals(
+                            then.getValue().get(from, to).cardinality(),
+                            count(at(then.getKey(), round % 10 == 5 ? earlier::list : this::list), from, to),
+                            "seed " + seed);
+                }
                 if (round % 10 == 0) {
                     assertEquals(before.get(from, to).cardinality(), count(earlier::list, from, to), "seed " + seed);
                 }
@@ -161,6 +204,10 @@ class RangeCountsTest {
 
     private ListResult list(ListRequest request) {
         return store.view(view -> view.list(request));
+    }
+
+    private static Function<ListRequest, ListResult> at(long revision, Function<ListRequest, ListResult> view) {
+        return request -> view.apply(new ListRequest(request.range(), revision, false, Detail.COUNT, Folding.NONE, 1, 1));
     }
 
     private ListResult.Page firstPage() {

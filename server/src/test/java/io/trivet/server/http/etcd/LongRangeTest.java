@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
+import java.io.IOException;
+import java.nio.file.Files;
+import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.Level;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
@@ -42,12 +47,15 @@ class LongRangeTest {
     private static final int RECORDS = 200;
     private static final int VALUE_BYTES = 5_000;
     private static final int PLENTY = 1_300_000;
+    private static final int MOST = 680_000;
+    private static final int LEASE = 7;
     private static final int SOME = 300_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final RangeRequest ALL =
             RangeRequest.newBuilder().setKey(key(0)).build();
 
     private final Random random = new Random(1);
+    private final List<String> halts = new ArrayList<>();
     private Store store;
     private AppliedLog log;
     private ListService lists;
@@ -66,10 +74,14 @@ class LongRangeTest {
                 Runnable::run,
                 10,
                 bytes -> true,
-                (message, cause) -> {},
+                (message, cause) -> halts.add(message),
                 new Metrics());
         lists = new ListService(SystemScheduler.INSTANCE, keys, store, 1);
-        log.apply(IntStream.range(0, RECORDS).mapToObj(this::put).toList());
+        // Every tenth value stays in its row, as before level 8.
+        log.apply(IntStream.range(0, RECORDS).filter(i -> i % 10 == 0).mapToObj(this::put).toList());
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        log.apply(List.of(new Command.GrantLease(LEASE, 60_000, "60s")));
+        log.apply(IntStream.range(0, RECORDS).filter(i -> i % 10 != 0).mapToObj(this::put).toList());
     }
 
     @AfterEach
@@ -80,8 +92,54 @@ class LongRangeTest {
     @Test
     void when_thereIsMemory_then_aRangeIsReadOnce() {
         Body.Parts parts = parts(ALL, memory(PLENTY));
-        lists.close(); // each further read fails
+        assertTrue(valuesRead() < RECORDS * 0.6, "only those that tell whether it is short");
         assertEquals(RECORDS, decode(rest(parts)).getKvsCount());
+        assertEquals(RECORDS * 9 / 10, valuesRead());
+    }
+
+    private long valuesRead() {
+        return store.valueCacheHits() + store.valueCacheMisses();
+    }
+
+    @Test
+    void when_valuesAreCompactedAfterTheFirstPass_then_theyAreStillSent() {
+        byte[] expected = rest(parts(ALL, memory(0)));
+        Body.Parts parts = parts(ALL, memory(PLENTY));
+        for (int i = 0; i < 2; i++) { // so that the cache has none of them
+            log.apply(IntStream.range(0, RECORDS).mapToObj(this::put).toList());
+        }
+        log.apply(List.of(new Command.Compact(store.revision())));
+        store.flush();
+        store.collectGarbage(Urgency.HIGHEST);
+        assertArrayEquals(expected, rest(parts));
+    }
+
+    @Test
+    void when_aSnapshotIsInstalledAfterTheFirstPass_then_theBytesAreTheSame(@TempDir Path other) {
+        byte[] expected = rest(parts(ALL, memory(0)));
+        Body.Parts parts = parts(ALL, memory(PLENTY));
+        reinstall(other);
+        assertArrayEquals(expected, rest(parts));
+    }
+
+    @Test
+    void when_aValueIsFoundCorruptAfterTheLengthWasSent_then_theAnswerFailsAndTheNodeHalts(@TempDir Path other)
+            throws IOException {
+        reinstall(other); // which empties the cache
+        Body.Parts parts = parts(ALL, memory(PLENTY));
+        parts.next();
+        for (Path file : store.files()) {
+            if (file.toString().endsWith(".blob")) {
+                Files.write(file, new byte[(int) Files.size(file)]);
+            }
+        }
+        assertThrows(FailureException.class, () -> rest(parts));
+        assertEquals(1, halts.size());
+    }
+
+    private void reinstall(Path folder) {
+        store.checkpoint(folder.resolve("checkpoint"));
+        store.replaceWith(folder.resolve("checkpoint"));
     }
 
     @Test
@@ -93,14 +151,13 @@ class LongRangeTest {
                         .setSortOrder(RangeRequest.SortOrder.DESCEND)
                         .setMinCreateRevision(9)
                         .build())) {
-            List<Body.Parts> answers = IntStream.of(PLENTY, SOME, 0)
+            List<Body.Parts> answers = IntStream.of(PLENTY, MOST, SOME, 0)
                     .mapToObj(bytes -> parts(request, memory(bytes)))
                     .toList();
             log.apply(List.of(put(0), put(RECORDS / 2), put(RECORDS - 1)));
             byte[] once = rest(answers.get(0));
             assertEquals(RECORDS, decode(once).getCount());
-            assertArrayEquals(once, rest(answers.get(1)));
-            assertArrayEquals(once, rest(answers.get(2)));
+            answers.stream().skip(1).forEach(answer -> assertArrayEquals(once, rest(answer)));
         }
     }
 
@@ -130,8 +187,10 @@ class LongRangeTest {
         quiet.back();
         parts(ALL, memory).close();
         Body.Parts other = parts(ALL, memory);
-        lists.close();
+        long before = valuesRead();
         assertEquals(RECORDS, decode(rest(other)).getKvsCount());
+        assertTrue(valuesRead() - before < RECORDS / 2, "its first parts were kept");
+        lists.close();
         assertThrows(FailureException.class, quiet::next, "it has to read again");
     }
 
@@ -208,7 +267,8 @@ class LongRangeTest {
     private Command put(int number) {
         byte[] value = new byte[VALUE_BYTES];
         random.nextBytes(value);
-        return new Command.Put(key(number).toByteArray(), value, "", Condition.ALWAYS);
+        Lifetime lifetime = number % 10 == 3 ? new Lifetime.OfLease(LEASE) : Lifetime.FOREVER;
+        return new Command.Put(key(number).toByteArray(), value, "", Condition.ALWAYS, lifetime);
     }
 
     private static ByteString key(int number) {
