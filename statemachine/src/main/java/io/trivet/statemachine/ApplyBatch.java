@@ -226,7 +226,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         for (KeyDraft change : changes) {
             byte[] row = change.row;
             if (row != null && ordinal > 0) {
-                row = RecordCodec.encode(RecordCodec.decode(row).withOrdinal(ordinal));
+                row = RecordCodec.withOrdinal(row, ordinal);
             }
             write(change.kind(), change.key, change.before, row, revision, ordinal++);
         }

@@ -1,5 +1,7 @@
 package io.trivet.statemachine;
 
+import java.util.TreeSet;
+import java.util.Set;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Command.Transaction.Answer;
 import io.trivet.statemachine.command.Comparison;
@@ -112,6 +114,10 @@ final class TransactionRun {
     private final Records records;
     private final long revision;
     private final TreeMap<byte[], KeyDraft> changed = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Keys that a comparison found without a record. No cache has those, and a creation would look for them again. */
+    private final Set<byte[]> absent = new TreeSet<>(Arrays::compareUnsigned);
+
     private int steps;
     private int changes;
     private long changedBytes;
@@ -186,6 +192,9 @@ final class TransactionRun {
         boolean needsValue = comparison instanceof Comparison.ValueIs;
         if (!comparison.hasRange()) {
             byte[] row = records.currentRow(range.start());
+            if (row == null) {
+                absent.add(range.start());
+            }
             return holds(comparison, row == null ? null : record(row, needsValue));
         }
         boolean[] isEmpty = {true};
@@ -256,7 +265,7 @@ final class TransactionRun {
     private KeyDraft draft(byte[] key) {
         KeyDraft draft = changed.get(key);
         if (draft == null) {
-            byte[] row = records.currentRow(key);
+            byte[] row = absent.contains(key) ? null : records.currentRow(key);
             draft = new KeyDraft(key, row, row);
             changed.put(key, draft);
             count(draft);

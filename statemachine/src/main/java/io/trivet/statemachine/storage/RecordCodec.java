@@ -31,19 +31,39 @@ public final class RecordCodec {
     private static final int FLAGS = HAS_ORDINAL | HAS_TIME | HAS_EXPIRY | HAS_LEASE | HAS_HOLDER | VALUE_APART;
     private static final byte[] NONE = {};
     private static final int FLAGS_AT = 2;
+    private static final int ORDINAL_AT = VERSION_BYTES - Integer.BYTES;
     private static final int FIXED_BYTES = 3 + 7 * Long.BYTES + 3 * Integer.BYTES;
 
     private RecordCodec() {}
 
     public static byte[] encode(KeyRecord record) {
-        int length = record.contentType().length() + record.value().length;
-        ByteWriter out = new ByteWriter(FIXED_BYTES + length);
-        write(record, out);
-        return out.toBytes();
+        ByteWriter out = new ByteWriter(FIXED_BYTES + record.contentType().length());
+        writeHead(record, out);
+        byte[] head = out.toBytes(); // apart, so that a long value is copied once
+        byte[] row = Arrays.copyOf(head, head.length + record.value().length);
+        System.arraycopy(record.value(), 0, row, head.length, record.value().length);
+        return row;
+    }
+
+    /** The row of the same record with another ordinal, which is above 0. */
+    public static byte[] withOrdinal(byte[] row, int ordinal) {
+        int rest = (row[FLAGS_AT] & HAS_ORDINAL) == 0 ? ORDINAL_AT : VERSION_BYTES;
+        return ByteBuffer.allocate(VERSION_BYTES + row.length - rest)
+                .put(row, 0, ORDINAL_AT)
+                .put(FLAGS_AT, (byte) (row[FLAGS_AT] | HAS_ORDINAL))
+                .putInt(ordinal)
+                .put(row, rest, row.length - rest)
+                .array();
     }
 
     /** Writes what {@link #encode} returns. */
     public static void write(KeyRecord record, ByteWriter out) {
+        writeHead(record, out);
+        out.raw(record.value());
+    }
+
+    /** All but the bytes of the value. */
+    private static void writeHead(KeyRecord record, ByteWriter out) {
         ExpiryTime expiry = record.expiry();
         Holder holder = record.holder();
         int flags = (record.ordinal() > 0 ? HAS_ORDINAL : 0)
@@ -72,7 +92,7 @@ public final class RecordCodec {
         if (holder != null) {
             out.bytes(holder.ticket()).text(holder.ttl());
         }
-        out.text(record.contentType()).bytes(record.value());
+        out.text(record.contentType()).count(record.value().length);
     }
 
     /**
