@@ -1,15 +1,15 @@
 package io.trivet.statemachine;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import java.util.List;
-import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.LongValues;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store at one moment, for an answer that is read page by page while its client takes it: a compaction does not change what it

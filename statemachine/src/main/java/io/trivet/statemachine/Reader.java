@@ -1,7 +1,7 @@
 package io.trivet.statemachine;
 
-import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.cache.ValueCache;
+import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;

@@ -1,8 +1,8 @@
 package io.trivet.statemachine;
 
-import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.IdempotencyKey;

@@ -1,7 +1,5 @@
 package io.trivet.statemachine;
 
-import java.util.TreeSet;
-import java.util.Set;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Command.Transaction.Answer;
 import io.trivet.statemachine.command.Comparison;
@@ -31,7 +29,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**

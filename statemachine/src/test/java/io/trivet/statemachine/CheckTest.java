@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.UncachedStream;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreOptions;

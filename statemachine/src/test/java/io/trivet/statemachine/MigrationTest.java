@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.trivet.statemachine.list.ListResult;
-import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
 import io.trivet.statemachine.checkpoint.RestoredStore;
@@ -32,6 +30,8 @@ import io.trivet.statemachine.command.MigrationStep.SetLeases;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.list.ListRequest;
+import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.KeyRecord;
@@ -270,7 +270,8 @@ class MigrationTest {
                 step(new Abort());
             }
             copyLong("y");
-            ListResult.Entry old = ((ListResult.Page) before.list(all)).entries().get(0);
+            ListResult.Entry old =
+                    ((ListResult.Page) before.list(all)).entries().get(0);
             assertEquals('x', ((ListResult.Found) old).fields().bytes()[0]);
         }
         assertEquals("1 1 1 0 y", describe("k"));

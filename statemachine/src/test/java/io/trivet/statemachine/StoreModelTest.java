@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.storage.RecordFields;
-import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -21,6 +19,8 @@ import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.RecordFields;
+import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,7 +100,8 @@ class StoreModelTest {
     }
 
     /** Applies a log in random batches; checks against the model of what is applied at every restart. */
-    private byte[] applyWithRestarts(TestLog log, List<List<Outcome>> expected, int maxBatch, StoreOptions options) throws IOException {
+    private byte[] applyWithRestarts(TestLog log, List<List<Outcome>> expected, int maxBatch, StoreOptions options)
+            throws IOException {
         Path live = newFolder();
         Store store = Store.open(live, "test", options);
         int applied = 0;

@@ -235,7 +235,12 @@ public record NodeConfig(
 
     /** The memory that the data may use outside the heap, and whether damaged data is repaired. */
     public record Storage(
-            long blockCacheBytes, long rowCacheBytes, long valueCacheBytes, long writeBufferBytes, boolean repairs, int maxRepairsPerDay) {
+            long blockCacheBytes,
+            long rowCacheBytes,
+            long valueCacheBytes,
+            long writeBufferBytes,
+            boolean repairs,
+            int maxRepairsPerDay) {
         /** The JVM allows as much direct memory as heap, and connections need most of what the row cache leaves of it. */
         public long valueCacheBytesWith(long heapBytes) {
             return Math.min(valueCacheBytes, Math.max(0, heapBytes - rowCacheBytes) / 6);

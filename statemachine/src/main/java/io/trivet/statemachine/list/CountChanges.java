@@ -1,6 +1,5 @@
 package io.trivet.statemachine.list;
 
-import java.nio.ByteBuffer;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Cursor;
@@ -9,6 +8,7 @@ import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.StoreState;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,8 @@ final class CountChanges {
                 steps.addLast(step);
                 bytes += step.bytes();
             }
-            while (!steps.isEmpty() && (bytes > 2 * MAX_BYTES || steps.getFirst().revision() <= from)) {
+            while (!steps.isEmpty()
+                    && (bytes > 2 * MAX_BYTES || steps.getFirst().revision() <= from)) {
                 from = steps.getFirst().revision();
                 bytes -= steps.removeFirst().bytes();
             }

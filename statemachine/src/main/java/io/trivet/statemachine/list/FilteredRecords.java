@@ -167,7 +167,10 @@ public final class FilteredRecords {
     }
 
     private static long bytes(Found found) {
-        return ITEM_BYTES + found.key().length + found.valueLength() + found.fields().contentTypeLength();
+        return ITEM_BYTES
+                + found.key().length
+                + found.valueLength()
+                + found.fields().contentTypeLength();
     }
 
     /** About how many bytes the records take that it keeps now. */

@@ -1,6 +1,5 @@
 package io.trivet.statemachine.list;
 
-import io.trivet.statemachine.list.ListResult.Unread;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -10,6 +9,7 @@ import io.trivet.statemachine.list.ListResult.Folder;
 import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.list.ListResult.Row;
+import io.trivet.statemachine.list.ListResult.Unread;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.KeyRecord;
@@ -79,9 +79,13 @@ public final class Lister {
         if (request.detail() != Detail.RECORD) {
             return rows(view, counts, request);
         }
-        return list(view, counts, request, (key, row) -> RecordCodec.isValueApart(row)
-                ? new Unread(key, RecordCodec.fields(row), LongValues.ref(row))
-                : new Row(key, RecordCodec.fields(row)));
+        return list(
+                view,
+                counts,
+                request,
+                (key, row) -> RecordCodec.isValueApart(row)
+                        ? new Unread(key, RecordCodec.fields(row), LongValues.ref(row))
+                        : new Row(key, RecordCodec.fields(row)));
     }
 
     private static ListResult list(View view, RangeCounts counts, ListRequest request, Decoder decoder) {

@@ -1,8 +1,8 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
+import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;

@@ -10,14 +10,20 @@ package io.trivet.statemachine.storage;
  *     flush runs, as much again may be in use.
  * @param openFiles how many files it keeps open; RocksDB takes 20 at least. Those that are being read stay open beyond it.
  */
-public record StoreOptions(long blockCacheBytes, long rowCacheBytes, long valueCacheBytes, long writeBufferBytes, int openFiles) {
+public record StoreOptions(
+        long blockCacheBytes, long rowCacheBytes, long valueCacheBytes, long writeBufferBytes, int openFiles) {
     private static final int OPEN_FILES = 512;
 
     /** A node's defaults. */
-    public static final StoreOptions DEFAULTS = new StoreOptions(48L << 20, 48L << 20, 64L << 20, 32L << 20, OPEN_FILES);
+    public static final StoreOptions DEFAULTS =
+            new StoreOptions(48L << 20, 48L << 20, 64L << 20, 32L << 20, OPEN_FILES);
 
     public StoreOptions {
-        if (blockCacheBytes <= 0 || rowCacheBytes <= 0 || valueCacheBytes < 0 || writeBufferBytes <= 0 || openFiles <= 0) {
+        if (blockCacheBytes <= 0
+                || rowCacheBytes <= 0
+                || valueCacheBytes < 0
+                || writeBufferBytes <= 0
+                || openFiles <= 0) {
             throw new IllegalArgumentException("sizes must be above 0");
         }
     }

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.util.Map;
-import java.util.TreeMap;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -25,7 +23,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -133,7 +133,8 @@ class RangeCountsTest {
                 assertEquals(present.get(from, to).cardinality(), count(this::list, from, to), "seed " + seed);
                 past.headMap(store.compactedRevision()).clear();
                 if (!past.isEmpty()) {
-                    Map.Entry<Long, BitSet> then = past.ceilingEntry(random.nextLong(past.firstKey(), past.lastKey() + 1));
+                    Map.Entry<Long, BitSet> then =
+                            past.ceilingEntry(random.nextLong(past.firstKey(), past.lastKey() + 1));
                     assertEquals(
                             then.getValue().get(from, to).cardinality(),
                             count(at(then.getKey(), round % 10 == 5 ? earlier::list : this::list), from, to),
@@ -207,7 +208,8 @@ class RangeCountsTest {
     }
 
     private static Function<ListRequest, ListResult> at(long revision, Function<ListRequest, ListResult> view) {
-        return request -> view.apply(new ListRequest(request.range(), revision, false, Detail.COUNT, Folding.NONE, 1, 1));
+        return request ->
+                view.apply(new ListRequest(request.range(), revision, false, Detail.COUNT, Folding.NONE, 1, 1));
     }
 
     private ListResult.Page firstPage() {

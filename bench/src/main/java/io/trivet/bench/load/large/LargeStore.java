@@ -121,7 +121,8 @@ final class LargeStore implements AutoCloseable {
             case PAGE -> reads(client -> client.page(any(pods.count()), 0));
             case COUNT -> reads(PodClient::count);
             case UPDATE -> writes(updates, round, 1);
-            case PAST_PAGE -> reads(client -> client.page(any(plan.updateEvery() * updates.size()), revisionBeforeUpdates));
+            case PAST_PAGE ->
+                reads(client -> client.page(any(plan.updateEvery() * updates.size()), revisionBeforeUpdates));
             case CHURN -> churn();
         };
     }
@@ -150,8 +151,9 @@ final class LargeStore implements AutoCloseable {
     private Turn.Calls churn() {
         AtomicInteger left = new AtomicInteger(Math.max(1, plan.churn() / plan.rounds()));
         int each = pods.count() / MOST_CLIENTS;
-        return client ->
-                left.getAndDecrement() > 0 ? write(client, List.of(random.nextInt(each) * MOST_CLIENTS + client)) : null;
+        return client -> left.getAndDecrement() > 0
+                ? write(client, List.of(random.nextInt(each) * MOST_CLIENTS + client))
+                : null;
     }
 
     private Turn.Call write(int client, List<Integer> some) {

@@ -27,7 +27,10 @@ final class PartOutline {
         ByteBuffer out = ByteBuffer.wrap(outline).putInt(gaps.size());
         for (Gap gap : gaps) {
             ValueRef value = gap.value();
-            out.putInt(gap.at()).putLong(value.revision()).putInt(value.ordinal()).putInt(value.length());
+            out.putInt(gap.at())
+                    .putLong(value.revision())
+                    .putInt(value.ordinal())
+                    .putInt(value.length());
         }
     }
 

@@ -1,8 +1,5 @@
 package io.trivet.server.http.etcd;
 
-import java.util.ArrayList;
-import io.trivet.statemachine.list.ListResult.Unread;
-import io.trivet.statemachine.HeldView.Gap;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.trivet.etcd.KeyValue;
@@ -10,10 +7,13 @@ import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.RangeStreamResponse;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
+import io.trivet.statemachine.HeldView.Gap;
 import io.trivet.statemachine.list.ListResult.Found;
+import io.trivet.statemachine.list.ListResult.Unread;
 import io.trivet.statemachine.storage.RecordFields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

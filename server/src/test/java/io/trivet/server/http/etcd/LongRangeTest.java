@@ -5,11 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.storage.GarbageCollector.Urgency;
-import java.io.IOException;
-import java.nio.file.Files;
-import io.trivet.statemachine.command.Lifetime;
-import io.trivet.statemachine.command.Level;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
@@ -29,8 +24,13 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,10 +78,16 @@ class LongRangeTest {
                 new Metrics());
         lists = new ListService(SystemScheduler.INSTANCE, keys, store, 1);
         // Every tenth value stays in its row, as before level 8.
-        log.apply(IntStream.range(0, RECORDS).filter(i -> i % 10 == 0).mapToObj(this::put).toList());
+        log.apply(IntStream.range(0, RECORDS)
+                .filter(i -> i % 10 == 0)
+                .mapToObj(this::put)
+                .toList());
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         log.apply(List.of(new Command.GrantLease(LEASE, 60_000, "60s")));
-        log.apply(IntStream.range(0, RECORDS).filter(i -> i % 10 != 0).mapToObj(this::put).toList());
+        log.apply(IntStream.range(0, RECORDS)
+                .filter(i -> i % 10 != 0)
+                .mapToObj(this::put)
+                .toList());
     }
 
     @AfterEach
