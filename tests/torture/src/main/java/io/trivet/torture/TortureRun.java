@@ -148,6 +148,9 @@ final class TortureRun {
         ClusterSpec plain = ClusterSpec.of("cluster", options.nodes).with("retention.min_age", "0ms");
         ClusterSpec encrypted = options.tls ? plain.withTls() : plain;
         ClusterSpec spec = options.tokens ? encrypted.withTokens() : encrypted;
+        if (prelude.isEmpty()) { // so that the cache wraps; an upgrade begins with nodes that lack the setting
+            spec = spec.with("storage.value_cache", "1MiB");
+        }
         if (options.everything) {
             spec = spec.with("raft.snapshot_log_entries", SNAPSHOT_ENTRIES);
         } else if (options.observers > 0) {
