@@ -47,7 +47,7 @@ final class Kubernetes implements ToolCommand {
     private int starts = 1;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
-    private Duration settle = Duration.ofSeconds(900);
+    private Duration settle = Duration.ofMinutes(15);
 
     @Option(names = "--rounds", paramLabel = "0..100", description = "how many warm turns; 0 also skips the warm-up")
     private int rounds = 3;

@@ -70,7 +70,7 @@ public final class CompareCommand extends Measurement {
     private int keys = 100_000;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP + "; the workloads share them")
-    private Duration settle = Duration.ofSeconds(180);
+    private Duration settle = Duration.ofMinutes(3);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
     private int rounds = 5;

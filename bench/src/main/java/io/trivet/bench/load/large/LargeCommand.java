@@ -72,7 +72,7 @@ public final class LargeCommand extends Measurement {
     private int churn = -1;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP + "; it uses few objects")
-    private Duration settle = Duration.ofSeconds(180);
+    private Duration settle = Duration.ofMinutes(3);
 
     @Option(names = "--rounds", paramLabel = "1..100", description = "in how many turns each system does each phase")
     private int rounds = 5;

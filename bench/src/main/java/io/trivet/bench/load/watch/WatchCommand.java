@@ -47,7 +47,7 @@ public final class WatchCommand extends Measurement {
     private int valueBytes = 256;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
-    private Duration settle = Duration.ofSeconds(180);
+    private Duration settle = Duration.ofMinutes(3);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
     private int rounds = 5;
