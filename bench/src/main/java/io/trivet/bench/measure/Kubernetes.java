@@ -34,8 +34,6 @@ import picocli.CommandLine.Option;
         name = "bench/measure Kubernetes",
         description = "Needs kube-apiserver 1.32 or newer, etcd, openssl and curl. A ratio above 1 favours Trivet.")
 final class Kubernetes implements ToolCommand {
-    /** After so many calls, {@code bin/trivet} gives a method the second compiler. Each node gets its share of the requests. */
-    private static final int CALLS_BEFORE_C2 = 1 << 15;
 
     @Option(names = "--nodes", paramLabel = "1..7", description = "how many nodes, and members of etcd")
     private int nodes = 3;
@@ -91,9 +89,7 @@ final class Kubernetes implements ToolCommand {
             return;
         }
         boolean settled = new Settling("trivet", settle, out)
-                .inTurns(
-                        nodes * CALLS_BEFORE_C2 / ControlPlane.WRITES_PER_TURN,
-                        () -> trivet.turn("warm-up").usage());
+                .inTurns(nodes, () -> new Settling.Step(trivet.turn("warm-up").usage(), ControlPlane.WRITES_PER_TURN));
         List<Round> warm = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             warm.add(new Round(trivet.turn("round " + round), etcd.turn("round " + round)));

@@ -132,18 +132,21 @@ public final class LargeCommand extends Measurement {
     private void enter(GrpcTarget target, EventLoop loop) {
         targets.add(target);
         target.awaitReady();
-        new Settling(target.name(), settle, out).inTurns(1, () -> allPhases(target, loop));
+        new Settling(target.name(), settle, out).inTurns(target.processes().size(), () -> allPhases(target, loop));
         Plan plan = new Plan(objects, valueBytes, batch, updateEvery, churn, rounds, length);
         stores.put(target, new LargeStore(target, plan, loop));
         send(Signal.STOP, target);
     }
 
-    private Usage allPhases(GrpcTarget target, EventLoop loop) {
+    private Settling.Step allPhases(GrpcTarget target, EventLoop loop) {
         try (Meter meter = new Meter(target);
                 LargeStore few = new LargeStore(target, settling(), loop)) {
-            Stream.of(Phase.values()).forEach(phase -> turn(target, few, phase, 0));
+            long requests = 0;
+            for (Phase phase : Phase.values()) {
+                requests += turn(target, few, phase, 0).calls().micros().getTotalCount();
+            }
             few.clear();
-            return meter.read();
+            return new Settling.Step(meter.read(), requests);
         }
     }
 

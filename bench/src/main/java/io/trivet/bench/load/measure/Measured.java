@@ -1,5 +1,6 @@
 package io.trivet.bench.load.measure;
 
+import java.util.function.ToLongFunction;
 import io.trivet.bench.load.generator.Generator;
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Schedule;
@@ -22,8 +23,8 @@ public record Measured(LoadResult load, Usage usage) {
     private static final int READ_BACK = 1_000;
 
     /** The load of a measurement, for its warm-up. The arguments are those of {@link #of}. */
-    public static Consumer<Duration> load(Generator generator, LongFunction<Work> work, Schedule schedule) {
-        return length -> generator.run(work.apply(seed()), schedule, length, second -> {});
+    public static ToLongFunction<Duration> load(Generator generator, LongFunction<Work> work, Schedule schedule) {
+        return length -> generator.run(work.apply(seed()), schedule, length, second -> {}).answered();
     }
 
     /**
@@ -40,7 +41,7 @@ public record Measured(LoadResult load, Usage usage) {
             Duration warmUp,
             Duration length,
             Consumer<Second> progress) {
-        load(generator, work, schedule).accept(warmUp);
+        generator.run(work.apply(seed()), schedule, warmUp, second -> {});
         Measured measured;
         try (Meter meter = new Meter(target)) {
             LoadResult load = generator.run(work.apply(seed()), schedule, length, progress);

@@ -4,7 +4,7 @@ import io.trivet.bench.load.system.Target;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -19,9 +19,15 @@ public final class Settling {
 
     private static final Duration STEP = Duration.ofSeconds(5);
 
+    /** {@code bin/trivet} gives a method the second compiler after so many calls. Before that, an idle compiler proves nothing. */
+    private static final long CALLS_BEFORE_C2 = 1 << 15;
+
     private final String name;
     private final Duration limit;
     private final PrintStream out;
+
+    /** What a part of the warm-up has used, and how many requests it has made. */
+    public record Step(Usage usage, long requests) {}
 
     /** @param name what warms up, for the line that is printed at the end */
     public Settling(String name, Duration limit, PrintStream out) {
@@ -30,44 +36,50 @@ public final class Settling {
         this.out = out;
     }
 
-    /** Warms up with a load that this process makes for a given time. */
-    public void under(Target target, Consumer<Duration> load) {
-        run(1, length -> {
+    /**
+     * Warms up with a load that this process makes.
+     *
+     * @param load runs for the given time, and returns how many requests it has made
+     */
+    public void under(Target target, ToLongFunction<Duration> load) {
+        run(target.processes().size(), length -> {
             try (Meter meter = new Meter(target)) {
-                load.accept(length);
-                return meter.read();
+                long requests = load.applyAsLong(length);
+                return new Step(meter.read(), requests);
             }
         });
     }
 
-    /**
-     * The same with whole turns. The last may overrun. Returns whether the compilers have finished.
-     *
-     * @param least before so many turns, idle compilers only wait for more calls
-     */
-    public boolean inTurns(int least, Supplier<Usage> turn) {
-        return run(least, length -> turn.get());
+    /** The same with whole turns, of which the last may overrun. Returns whether the compilers have finished. */
+    public boolean inTurns(int nodes, Supplier<Step> turn) {
+        return run(nodes, length -> turn.get());
     }
 
-    boolean run(int leastSteps, Function<Duration, Usage> step) {
+    boolean run(int nodes, Function<Duration, Step> load) {
         double seconds = 0;
-        Duration left = limit;
-        for (int steps = 1; left.toMillis() > 0; steps++) {
+        long requests = 0;
+        long needed = 0;
+        for (Duration left = limit; left.toMillis() > 0; ) {
             // The last step takes the rest, so that none is too short to judge.
-            Usage usage = step.apply(left.compareTo(STEP.multipliedBy(2)) < 0 ? left : STEP);
+            Step step = load.apply(left.compareTo(STEP.multipliedBy(2)) < 0 ? left : STEP);
+            Usage usage = step.usage();
             seconds += usage.seconds();
+            requests += step.requests();
+            needed = usage.servers().compilerSeconds() > 0 ? nodes * CALLS_BEFORE_C2 : needed;
             left = limit.minusMillis(Math.round(seconds * 1e3));
-            boolean isWarm = usage.isWarm() && steps >= leastSteps;
+            boolean isWarm = usage.isWarm() && requests >= needed;
             if ((isWarm && usage.seesServers()) || left.compareTo(Duration.ofSeconds(1)) < 0) {
-                String verdict =
-                        steps < leastSteps ? "NOT WARM: " + steps + " of " + leastSteps + " turns" : usage.verdict();
+                String advice = !usage.isWarm()
+                        ? "; raise --settle"
+                        : isWarm ? "" : "; more may be compiled until " + needed + " requests";
                 out.printf(
                         Locale.ROOT,
-                        "%s, after %.0f s: %s%s%n",
+                        "%s, after %.0f s and %d requests: %s%s%n",
                         name,
                         seconds,
-                        verdict,
-                        isWarm ? "" : "; raise --settle");
+                        requests,
+                        usage.verdict(),
+                        advice);
                 return isWarm;
             }
         }

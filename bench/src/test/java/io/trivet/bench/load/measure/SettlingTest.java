@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -17,14 +18,14 @@ class SettlingTest {
     private static final Cost COMPILING = new Cost(5, 0.5, 1.5, 0, 0);
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private int leastSteps = 1;
+    private long requestsPerStep = 100_000;
     private int taken;
 
     /** Each step has the next of the costs. */
     private boolean settle(int seconds, List<Map<String, Cost>> steps) {
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
         return new Settling("trivet", Duration.ofSeconds(seconds), print)
-                .run(leastSteps, length -> new Usage(length.toMillis() / 1e3, steps.get(taken++)));
+                .run(3, length -> new Settling.Step(new Usage(length.toMillis() / 1e3, steps.get(taken++)), requestsPerStep));
     }
 
     private static Map<String, Cost> step(Cost node, Cost generator) {
@@ -38,18 +39,20 @@ class SettlingTest {
     }
 
     @Test
-    void when_theCompilersAreIdleTooEarly_then_theSystemIsNotWarm() {
-        leastSteps = 3;
-        assertFalse(settle(10, List.of(step(QUIET, QUIET), step(QUIET, QUIET))));
-        String text = out.toString(StandardCharsets.UTF_8);
-        assertTrue(text.startsWith("trivet, after 10 s: NOT WARM: 2 of 3 turns; raise --settle"), text);
+    void when_theCompilersAreIdleAfterFewRequests_then_itGoesOn_unlessTheServersCompileNothing() {
+        requestsPerStep = 40_000;
+        assertTrue(settle(60, Collections.nCopies(5, step(QUIET, QUIET))));
+        assertEquals(3, taken);
+
+        taken = 0;
+        assertTrue(settle(60, List.of(step(new Cost(5, 0, 0, 0, 0), QUIET))));
     }
 
     @Test
     void when_theTimeIsUp_then_itSaysThatTheSystemIsNotWarm() {
         assertFalse(settle(12, List.of(step(COMPILING, QUIET), step(COMPILING, QUIET))));
         String text = out.toString(StandardCharsets.UTF_8);
-        assertTrue(text.startsWith("trivet, after 12 s: NOT WARM: compilers took 21.0 % of the CPU time"), text);
+        assertTrue(text.startsWith("trivet, after 12 s and 200000 requests: NOT WARM: compilers took 21.0 % of the CPU time"), text);
     }
 
     @Test
