@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import io.trivet.server.config.DirectMemory;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
@@ -139,7 +140,7 @@ final class Start {
         return new StoreOptions(
                 storage.blockCacheBytes(),
                 storage.rowCacheBytes(),
-                storage.valueCacheBytesWith(Runtime.getRuntime().maxMemory()),
+                storage.valueCacheBytesWith(DirectMemory.limit()),
                 storage.writeBufferBytes(),
                 OpenFiles.ofProcess().forStore());
     }

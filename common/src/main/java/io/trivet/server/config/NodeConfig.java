@@ -241,9 +241,9 @@ public record NodeConfig(
             long writeBufferBytes,
             boolean repairs,
             int maxRepairsPerDay) {
-        /** The JVM allows as much direct memory as heap, and connections need most of what the row cache leaves of it. */
-        public long valueCacheBytesWith(long heapBytes) {
-            return Math.min(valueCacheBytes, Math.max(0, heapBytes - rowCacheBytes) / 6);
+        /** Connections need most of what the row cache leaves of the {@link DirectMemory}. */
+        public long valueCacheBytesWith(long directBytes) {
+            return Math.min(valueCacheBytes, Math.max(0, directBytes - rowCacheBytes) / 6);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import io.trivet.server.config.DirectMemory;
 import io.trivet.etcd.CompactionRequest;
 import io.trivet.etcd.CompactionResponse;
 import io.trivet.etcd.DeleteRangeRequest;
@@ -57,10 +58,11 @@ final class KvCalls {
         this.writes = writes;
         this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
+        long memory = Math.min(Runtime.getRuntime().maxMemory(), DirectMemory.limit());
         long limit = Math.min(
                 config.limits().maxInflightBytes(),
                 PartMemory.limit(
-                        Runtime.getRuntime().maxMemory(), config.storage().rowCacheBytes()));
+memory, config.storage().rowCacheBytes()));
         PartMemory kept = new PartMemory(services.scheduler(), limit);
         this.longRanges = new LongRange.Context(
                 lists.parts(), kept, headers::at, config.limits().maxTimeout());
