@@ -1,8 +1,8 @@
 package io.trivet.server;
 
-import io.trivet.server.config.DirectMemory;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.config.DirectMemory;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.server.failure.Refusal;

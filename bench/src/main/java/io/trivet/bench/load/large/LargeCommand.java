@@ -10,7 +10,6 @@ import io.trivet.bench.load.large.LargeStore.Plan;
 import io.trivet.bench.load.measure.Measurement;
 import io.trivet.bench.load.measure.Meter;
 import io.trivet.bench.load.measure.Settling;
-import io.trivet.bench.load.measure.Usage;
 import io.trivet.bench.load.system.EtcdTarget;
 import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.system.Target;

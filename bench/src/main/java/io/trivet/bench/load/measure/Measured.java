@@ -1,6 +1,5 @@
 package io.trivet.bench.load.measure;
 
-import java.util.function.ToLongFunction;
 import io.trivet.bench.load.generator.Generator;
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Schedule;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * One measurement: after a warm-up, the load, and the resources that the processes used for it.
@@ -24,7 +24,9 @@ public record Measured(LoadResult load, Usage usage) {
 
     /** The load of a measurement, for its warm-up. The arguments are those of {@link #of}. */
     public static ToLongFunction<Duration> load(Generator generator, LongFunction<Work> work, Schedule schedule) {
-        return length -> generator.run(work.apply(seed()), schedule, length, second -> {}).answered();
+        return length -> generator
+                .run(work.apply(seed()), schedule, length, second -> {})
+                .answered();
     }
 
     /**

@@ -4,9 +4,9 @@ import io.trivet.bench.load.system.Target;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.function.ToLongFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * The warm-up before a measurement: repeats its load until the JIT compilers have finished, or the time is up. Servers that were not

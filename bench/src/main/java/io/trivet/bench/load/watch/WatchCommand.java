@@ -93,11 +93,10 @@ public final class WatchCommand extends Measurement {
 
     private void settle(Watchable system) {
         system.target().awaitReady();
-        new Settling(system.target().name(), settle, out)
-                .under(system.target(), time -> {
-                    double events = measure(system, SETTLING_WATCHERS, time, 0).eventsPerSecond() * time.toSeconds();
-                    return Math.round(events / SETTLING_WATCHERS);
-                });
+        new Settling(system.target().name(), settle, out).under(system.target(), time -> {
+            double events = measure(system, SETTLING_WATCHERS, time, 0).eventsPerSecond() * time.toSeconds();
+            return Math.round(events / SETTLING_WATCHERS);
+        });
         system.target().send(Signal.STOP);
     }
 

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Collections;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,10 @@ class SettlingTest {
     private boolean settle(int seconds, List<Map<String, Cost>> steps) {
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
         return new Settling("trivet", Duration.ofSeconds(seconds), print)
-                .run(3, length -> new Settling.Step(new Usage(length.toMillis() / 1e3, steps.get(taken++)), requestsPerStep));
+                .run(
+                        3,
+                        length -> new Settling.Step(
+                                new Usage(length.toMillis() / 1e3, steps.get(taken++)), requestsPerStep));
     }
 
     private static Map<String, Cost> step(Cost node, Cost generator) {
@@ -52,7 +55,10 @@ class SettlingTest {
     void when_theTimeIsUp_then_itSaysThatTheSystemIsNotWarm() {
         assertFalse(settle(12, List.of(step(COMPILING, QUIET), step(COMPILING, QUIET))));
         String text = out.toString(StandardCharsets.UTF_8);
-        assertTrue(text.startsWith("trivet, after 12 s and 200000 requests: NOT WARM: compilers took 21.0 % of the CPU time"), text);
+        assertTrue(
+                text.startsWith(
+                        "trivet, after 12 s and 200000 requests: NOT WARM: compilers took 21.0 % of the CPU time"),
+                text);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.trivet.server.http.etcd;
 
-import io.trivet.server.config.DirectMemory;
 import io.trivet.etcd.CompactionRequest;
 import io.trivet.etcd.CompactionResponse;
 import io.trivet.etcd.DeleteRangeRequest;
@@ -11,6 +10,7 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
+import io.trivet.server.config.DirectMemory;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
@@ -61,8 +61,7 @@ final class KvCalls {
         long memory = Math.min(Runtime.getRuntime().maxMemory(), DirectMemory.limit());
         long limit = Math.min(
                 config.limits().maxInflightBytes(),
-                PartMemory.limit(
-memory, config.storage().rowCacheBytes()));
+                PartMemory.limit(memory, config.storage().rowCacheBytes()));
         PartMemory kept = new PartMemory(services.scheduler(), limit);
         this.longRanges = new LongRange.Context(
                 lists.parts(), kept, headers::at, config.limits().maxTimeout());
