@@ -2,32 +2,22 @@ package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectMemoryTest {
-    /** For the JVM that a test starts. */
-    public static void main(String[] arguments) {
-        System.out.print(DirectMemory.limit());
-    }
-
     @Test
     void when_noLimitIsSet_then_itIsThatOfTheHeap() {
         assertEquals(Runtime.getRuntime().maxMemory(), DirectMemory.limit());
     }
 
-    @Test
-    @Tag("gate")
-    void when_aLimitIsSet_then_itCounts() throws Exception {
-        Process jvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:MaxDirectMemorySize=96m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        DirectMemoryTest.class.getName())
-                .start();
-        assertEquals(Long.toString(96 << 20), new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    @ParameterizedTest
+    @ValueSource(strings = {"3g", "3G", "3072m", "03072M", "3145728k", "3221225472", "0xC00m"})
+    void when_limitsAreSet_then_theLastCounts(String size) {
+        List<String> options = List.of("-XX:MaxDirectMemorySize=1m", "-XX:MaxDirectMemorySize=" + size, "-Xmx512m");
+
+        assertEquals(3L << 30, DirectMemory.limit(options, 512 << 20));
     }
 }
