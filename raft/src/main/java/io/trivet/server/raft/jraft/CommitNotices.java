@@ -17,7 +17,21 @@ import java.util.function.Consumer;
  * <p>Thread-safe; nothing blocks.
  */
 public final class CommitNotices {
-    private record Notice(EntryId entry, AppendEntriesRequest heartbeat, Consumer<AppendEntriesRequest> send) {}
+    /** Keeps only the head of the acknowledged message, not its values. A busy leader sends few of its notices. */
+    private record Notice(
+            EntryId entry, long term, String group, String from, String to, Consumer<AppendEntriesRequest> sender) {
+        void send() {
+            sender.accept(AppendEntriesRequest.newBuilder()
+                    .setGroupId(group)
+                    .setServerId(from)
+                    .setPeerId(to)
+                    .setTerm(term)
+                    .setPrevLogIndex(entry.index())
+                    .setPrevLogTerm(entry.term())
+                    .setCommittedIndex(entry.index())
+                    .build());
+        }
+    }
 
     /** For each member, the notice of the last entry that it has acknowledged, until that is sent. */
     private final Map<Address, Notice> unsent = new ConcurrentHashMap<>();
@@ -33,16 +47,8 @@ public final class CommitNotices {
         int count = entries.getEntriesCount();
         EntryId last = new EntryId(
                 entries.getPrevLogIndex() + count, entries.getEntries(count - 1).getTerm());
-        AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder()
-                .setGroupId(entries.getGroupId())
-                .setServerId(entries.getServerId())
-                .setPeerId(entries.getPeerId())
-                .setTerm(entries.getTerm())
-                .setPrevLogIndex(last.index())
-                .setPrevLogTerm(last.term())
-                .setCommittedIndex(last.index())
-                .build();
-        Notice notice = new Notice(last, heartbeat, send);
+        Notice notice = new Notice(
+                last, entries.getTerm(), entries.getGroupId(), entries.getServerId(), entries.getPeerId(), send);
         unsent.put(member, notice);
         sendIfCommitted(member, notice);
     }
@@ -55,7 +61,7 @@ public final class CommitNotices {
 
     private void sendIfCommitted(Address member, Notice notice) {
         if (notice.entry().equals(committed) && unsent.remove(member, notice)) {
-            notice.send().accept(notice.heartbeat());
+            notice.send();
         }
     }
 }
