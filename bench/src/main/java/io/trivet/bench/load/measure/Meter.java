@@ -2,8 +2,6 @@ package io.trivet.bench.load.measure;
 
 import io.trivet.bench.load.system.Target;
 import io.trivet.torture.cluster.ProcessFigures;
-import io.trivet.torture.cluster.Unchecked;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures the {@link Usage} of the generator and the servers, from its creation on. Thread-safe. */
 public final class Meter implements AutoCloseable {
-    private static final String PEAK = "VmHWM:";
     private static final ScheduledExecutorService SAMPLER = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "meter");
         thread.setDaemon(true);
@@ -34,7 +31,7 @@ public final class Meter implements AutoCloseable {
                     compilers.cpuSeconds(CompilerThreads.C1),
                     compilers.cpuSeconds(CompilerThreads.C2),
                     now.residentKib() / 1024,
-                    peakKib(pid) / 1024);
+                    now.peakKib() / 1024);
         }
     }
 
@@ -65,21 +62,10 @@ public final class Meter implements AutoCloseable {
 
     private void add(String name, long pid) {
         Duration cpu = ProcessFigures.of(pid).cpu();
-        processes.put(name, new Metered(pid, cpu, new CompilerThreads(file(pid, "task"))));
+        processes.put(name, new Metered(pid, cpu, new CompilerThreads(Path.of("/proc", Long.toString(pid), "task"))));
     }
 
     private synchronized void sample() {
         processes.values().forEach(process -> process.compilers().sample());
-    }
-
-    private static long peakKib(long pid) {
-        return Unchecked.get(() -> Files.readAllLines(file(pid, "status"))).stream()
-                .filter(line -> line.startsWith(PEAK))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                .sum();
-    }
-
-    private static Path file(long pid, String name) {
-        return Path.of("/proc", Long.toString(pid), name);
     }
 }

@@ -15,7 +15,8 @@ import java.util.function.ToLongFunction;
 public final class Settling {
     /** The description of {@code --settle}. */
     public static final String HELP =
-            "the most seconds of warm-up for each system; it ends once the JIT compilers take under 5 %% of the CPU time";
+            "the most seconds of warm-up for each system; it ends once the JIT compilers take under 5 %% of the CPU time,"
+                    + " after at least 32,768 requests for each node";
 
     private static final Duration STEP = Duration.ofSeconds(5);
 
@@ -69,9 +70,6 @@ public final class Settling {
             left = limit.minusMillis(Math.round(seconds * 1e3));
             boolean isWarm = usage.isWarm() && requests >= needed;
             if ((isWarm && usage.seesServers()) || left.compareTo(Duration.ofSeconds(1)) < 0) {
-                String advice = !usage.isWarm()
-                        ? "; raise --settle"
-                        : isWarm ? "" : "; more may be compiled until " + needed + " requests";
                 out.printf(
                         Locale.ROOT,
                         "%s, after %.0f s and %d requests: %s%s%n",
@@ -79,10 +77,14 @@ public final class Settling {
                         seconds,
                         requests,
                         usage.verdict(),
-                        advice);
+                        isWarm ? "" : advice(usage, needed));
                 return isWarm;
             }
         }
         return false;
+    }
+
+    private static String advice(Usage usage, long needed) {
+        return usage.isWarm() ? "; more may be compiled until " + needed + " requests" : "; raise --settle";
     }
 }

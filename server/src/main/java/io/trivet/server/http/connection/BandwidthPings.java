@@ -16,10 +16,10 @@ import org.xnio.XnioIoThread;
 final class BandwidthPings {
     private static final Logger LOG = LoggerFactory.getLogger(BandwidthPings.class);
 
-    static final long PAYLOAD = 0x02041010090E0707L;
+    private static final long PAYLOAD = 0x02041010090E0707L;
 
     /** Half of the first window, which a client widens when two thirds of it were under way. */
-    static final int MUCH_BYTES = 32 << 10;
+    private static final int MUCH_BYTES = 32 << 10;
 
     private static final Duration DELAY = Duration.ofMillis(100);
 

@@ -8,10 +8,11 @@ import java.time.Duration;
  * The kernel's figures for a process.
  *
  * @param residentKib resident memory in KiB
+ * @param peakKib the most resident memory since its start
  * @param threads number of threads
  * @param cpu CPU time since its start, to a hundredth of a second
  */
-public record ProcessFigures(long residentKib, int threads, Duration cpu) {
+public record ProcessFigures(long residentKib, long peakKib, int threads, Duration cpu) {
 
     /** A tick in the kernel's reports to programs: a hundredth of a second on every Linux. */
     private static final Duration TICK = Duration.ofMillis(10);
@@ -24,7 +25,11 @@ public record ProcessFigures(long residentKib, int threads, Duration cpu) {
     /** Reads {@code /proc/PID/status} and {@code /proc/PID/stat}. */
     public static ProcessFigures of(long pid) {
         String status = read(pid, "status");
-        return new ProcessFigures(number(status, "VmRSS:"), (int) number(status, "Threads:"), cpu(read(pid, "stat")));
+        return new ProcessFigures(
+                number(status, "VmRSS:"),
+                number(status, "VmHWM:"),
+                (int) number(status, "Threads:"),
+                cpu(read(pid, "stat")));
     }
 
     /** How many bytes a process has had written to disks, also those that the kernel has still to write. */
