@@ -8,9 +8,11 @@ import io.trivet.torture.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("gate")
 class CompilerThreadsTest {
     @TempDir
     private Path tasks;

@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class SettlingTest {
     private static final Cost QUIET = new Cost(5, 0, 0.1, 0, 0);
     private static final Cost COMPILING = new Cost(5, 0.5, 1.5, 0, 0);
