@@ -36,8 +36,12 @@ public final class ValueCache {
     /** Half of the shortest value. */
     private static final int BYTES_A_SLOT = 512;
 
+    /** The index is in the heap, and takes this part of it at most. A ring that would need more holds fewer short values. */
+    private static final int PART_OF_HEAP = 16;
+
     private final int chunkBytes;
     private final long capacity;
+    private final int slotCount;
     private final @Nullable ByteBuffer[] chunks;
     private final ReentrantLock writing = new ReentrantLock();
     private final LongAdder hits = new LongAdder();
@@ -56,9 +60,15 @@ public final class ValueCache {
 
     /** @param bytes how much direct memory it may take; with 0 it holds nothing */
     public ValueCache(long bytes) {
+        this(bytes, Runtime.getRuntime().maxMemory());
+    }
+
+    ValueCache(long bytes, long heapBytes) {
         chunkBytes = (int) Math.max(HEADER_BYTES, Math.min(MAX_CHUNK_BYTES, bytes - bytes % HEADER_BYTES));
         chunks = new ByteBuffer[Math.toIntExact(bytes / chunkBytes)];
         capacity = (long) chunks.length * chunkBytes;
+        long wanted = Math.min(capacity / BYTES_A_SLOT, heapBytes / PART_OF_HEAP / Long.BYTES);
+        slotCount = WAYS * Math.toIntExact(1 + wanted / WAYS);
         usable = capacity;
         end = capacity;
         current = new Generation(capacity);
@@ -214,7 +224,7 @@ public final class ValueCache {
     private void addToIndex(ValueRef ref, long position) {
         AtomicLongArray slots = index;
         if (slots == null) {
-            slots = new AtomicLongArray(WAYS * Math.toIntExact(1 + capacity / (WAYS * BYTES_A_SLOT)));
+            slots = new AtomicLongArray(slotCount);
             index = slots;
         }
         int first = firstSlot(slots, ref);
