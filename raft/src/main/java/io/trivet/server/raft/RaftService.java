@@ -225,8 +225,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         node.onApplied(index -> {
             if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
                 timer.execute(this::reportApplied);
-            } else if (node.isLeader() && writes.isEmpty()) { // otherwise the next entry tells of this one
-                notices.committed(new EntryId(store.appliedIndex(), store.appliedTerm()));
+            } else if (node.isLeader()) {
+                EntryId last = new EntryId(store.appliedIndex(), store.appliedTerm());
+                writes.whenEmpty(() -> notices.committed(last)); // until then, a next entry may tell of this one
             }
         });
         timer.execute(this::reportApplied);

@@ -5,6 +5,8 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
@@ -36,7 +38,7 @@ public final class CommitNotices {
     /** For each member, the notice of the last entry that it has acknowledged, until that is sent. */
     private final Map<Address, Notice> unsent = new ConcurrentHashMap<>();
 
-    private volatile EntryId committed = EntryId.NONE;
+    private final AtomicReference<EntryId> committed = new AtomicReference<>(EntryId.NONE);
 
     /**
      * A member has synced these entries.
@@ -53,14 +55,14 @@ public final class CommitNotices {
         sendIfCommitted(member, notice);
     }
 
-    /** The leader has committed an entry, and has no later one that would bring the commit index along. */
+    /** The leader has committed an entry, and has no later one that would bring the commit index along. Calls may overtake each other. */
     public void committed(EntryId last) {
-        committed = last;
+        committed.accumulateAndGet(last, BinaryOperator.maxBy(EntryId::compareTo));
         unsent.forEach(this::sendIfCommitted);
     }
 
     private void sendIfCommitted(Address member, Notice notice) {
-        if (notice.entry().equals(committed) && unsent.remove(member, notice)) {
+        if (notice.entry().equals(committed.get()) && unsent.remove(member, notice)) {
             notice.send();
         }
     }

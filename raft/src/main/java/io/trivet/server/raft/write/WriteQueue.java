@@ -57,6 +57,9 @@ public final class WriteQueue {
     /** The writes that wait or are in flight. One in flight counts until it has really ended, also after its deadline. */
     private int held;
 
+    /** See {@link #whenEmpty}; null when no task waits. */
+    private @Nullable Runnable emptyTask;
+
     private boolean isSendScheduled;
     private boolean isRetryScheduled;
     private volatile boolean isStopping;
@@ -152,6 +155,7 @@ public final class WriteQueue {
                 batch = takeBatch();
             }
             if (batch.isEmpty()) {
+                runIfEmpty();
                 return;
             }
             long sentAt = scheduler.nanoTime();
@@ -411,9 +415,24 @@ public final class WriteQueue {
         return sender.self().equals(sender.leader());
     }
 
-    /** Whether no write waits or is in flight. */
-    public synchronized boolean isEmpty() {
-        return held == 0;
+    /** Runs a task once no write waits or is in flight, unless a later one takes its place. It must not block. */
+    public void whenEmpty(Runnable task) {
+        synchronized (this) {
+            emptyTask = task;
+        }
+        runIfEmpty();
+    }
+
+    private void runIfEmpty() {
+        Runnable task;
+        synchronized (this) {
+            if (held > 0 || emptyTask == null) {
+                return;
+            }
+            task = emptyTask;
+            emptyTask = null;
+        }
+        task.run();
     }
 
     public boolean isStopping() {

@@ -42,6 +42,14 @@ class CommitNoticesTest {
         assertEquals(List.of(heartbeat(FAST, 7)), sent);
     }
 
+    @Test
+    void when_anEarlierCommitIsReportedLate_then_aSlowMemberIsStillTold() {
+        notices.committed(new EntryId(7, TERM));
+        notices.committed(new EntryId(6, TERM));
+        acknowledge(SLOW, 6, TERM);
+        assertEquals(List.of(heartbeat(SLOW, 7)), sent);
+    }
+
     /** The member would apply the entry that was replaced. */
     @Test
     void when_anotherTermsEntryIsCommittedAtThatIndex_then_nothingIsSent() {
