@@ -146,7 +146,7 @@ storage:
   block_cache: 48MiB  # a size from 1MiB to 1024GiB
   # Memory for caching current records of up to about 300 bytes, including the key.
   row_cache: 48MiB  # a size from 1MiB to 1GiB
-  # Memory for caching values of 1 KiB or more. Capped at (heap size - row_cache) / 6.
+  # Memory for caching values of 1 KiB or more. Capped at a sixth of the direct memory that row_cache leaves.
   value_cache: 64MiB  # a size from 1MiB to 64GiB
   # Memory for data not yet written to disk.
   write_buffer: 32MiB  # a size from 1MiB to 1GiB

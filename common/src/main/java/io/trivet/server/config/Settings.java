@@ -322,7 +322,7 @@ public final class Settings {
             "storage.value_cache",
             size("1MiB", "64GiB"),
             "64MiB",
-            "Memory for caching values of 1 KiB or more. Capped at (heap size - row_cache) / 6.");
+            "Memory for caching values of 1 KiB or more. Capped at a sixth of the direct memory that row_cache leaves.");
     static final Setting<Long> WRITE_BUFFER =
             setting("storage.write_buffer", size("1MiB", "1GiB"), "32MiB", "Memory for data not yet written to disk.");
 
