@@ -14,6 +14,9 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
  * Runs a plan on a cluster, each fault on its own thread, and monitors the processes. A node that ends without a fault
@@ -33,6 +36,7 @@ public final class FaultRunner implements AutoCloseable {
     private final Casualties casualties;
     private final Alarms alarms = new Alarms();
     private final CountDownLatch stop = new CountDownLatch(1);
+    private final ReadWriteLock overlap = new ReentrantReadWriteLock();
     private final long start = System.nanoTime();
     private final Queue<FaultEvent> events = new ConcurrentLinkedQueue<>();
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
@@ -128,7 +132,7 @@ public final class FaultRunner implements AutoCloseable {
         Injection injection = new Injection(cluster, planned, casualties, alarms, clients, stop, violations::add);
         long begin = System.nanoTime();
         try {
-            planned.fault().strike().accept(injection);
+            cause(planned.fault(), injection);
         } catch (Injection.Skipped e) {
             injection.note("skipped: " + e.getMessage());
         } catch (RuntimeException e) {
@@ -137,6 +141,21 @@ public final class FaultRunner implements AutoCloseable {
         } finally {
             injection.release();
             events.add(injection.event(begin, System.nanoTime()));
+        }
+    }
+
+    /** The plan leaves room around a fault that must be alone, but on a slow machine faults last longer than planned. */
+    private void cause(Fault fault, Injection injection) {
+        Lock turn = fault.alone() ? overlap.writeLock() : overlap.readLock();
+        if (fault.alone()) {
+            turn.lock();
+        } else if (!turn.tryLock()) {
+            throw new Injection.Skipped("a fault that must be alone has not ended");
+        }
+        try {
+            fault.strike().accept(injection);
+        } finally {
+            turn.unlock();
         }
     }
 
