@@ -19,8 +19,7 @@ class FaultRunnerTest {
         try (LocalCluster cluster = LocalCluster.layOut(directory, ClusterSpec.of("idle", 1));
                 FaultRunner runner = FaultRunner.start(cluster, new FaultPlan(1, List.of()))) {
             Runnable other = () -> runner.strike(now(fault("other", injection -> {})));
-            Fault alone = fault(
-                    "alone", injection -> CompletableFuture.runAsync(other).join());
+            Fault alone = fault("alone", injection -> onAnotherThread(other));
 
             runner.strike(now(alone.withoutOverlap()));
             other.run();
@@ -31,6 +30,10 @@ class FaultRunnerTest {
                             .map(event -> event.kind() + (event.skipped() ? " skipped" : " struck"))
                             .toList());
         }
+    }
+
+    private static void onAnotherThread(Runnable task) {
+        CompletableFuture.runAsync(task, work -> new Thread(work).start()).join();
     }
 
     private static Fault fault(String name, Consumer<Injection> strike) {
