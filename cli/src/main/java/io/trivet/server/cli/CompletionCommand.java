@@ -1,21 +1,67 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.cli.options.ToolCommand;
+import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
 
 /** {@code trivet completion}. */
 @Command(
         name = "completion",
-        description = {
-            "Prints the completion script for bash and zsh.",
-            "For this shell: source <(bin/trivet completion)"
-        })
+        description = {"Prints the completion script for bash and zsh.", "For this shell: source <(trivet completion)"})
 final class CompletionCommand extends ToolCommand {
+    @Option(names = "--zsh-function", description = "print the file _trivet for a directory of zsh's fpath instead")
+    private boolean isZshFunction;
+
     @Override
     protected void run() {
+        if (isZshFunction) {
+            print("#compdef trivet\n");
+            printZshFunctions(spec.root());
+            print(function(spec.root()) + " \"$@\"");
+            return;
+        }
         String script = AutoComplete.bash("trivet", spec.root().commandLine());
-        // picocli turns off the shell's own completion, of files, for arguments that may be more than a file's name
-        print(script.replace("compopt +o default", "compopt -o default"));
+        // A file of completions is sourced, not run.
+        // picocli turns off the shell's own completion, of files, for arguments that may be more than a file's name.
+        print(script.replaceFirst("#!.*\n", "").replace("compopt +o default", "compopt -o default"));
+    }
+
+    /** Picocli's script needs zsh's emulation of bash, which cannot be set up from within a completion. */
+    private void printZshFunctions(CommandSpec command) {
+        List<CommandSpec> subcommands = CommandModel.subcommands(command);
+        print(function(command) + "() {");
+        print("  local context state state_descr line; typeset -A opt_args");
+        print("  _arguments -S \\");
+        for (OptionSpec option : CommandModel.options(command)) {
+            String description = String.join(" ", option.description()).replaceAll("[\\[\\]\\\\]", "\\\\$0");
+            String value = ":" + option.paramLabel().replace(":", "\\:") + ":_files";
+            for (String name : option.names()) {
+                String rest = option.arity().max() == 0 ? "[" + description + "]" : "=[" + description + "]" + value;
+                print("    " + quote((option.isMultiValue() ? "*" : "") + name + rest) + " \\");
+            }
+        }
+        if (subcommands.isEmpty()) {
+            print("    '*:argument:_files'\n}\n");
+            return;
+        }
+        print("    '1:command:->command' '*::argument:->argument' && return");
+        print("  local -a choices=(");
+        subcommands.forEach(each -> print("    " + quote(each.name() + ":" + CommandModel.summary(each))));
+        print("  )\n  case $state:$words[1] in\n    command:*) _describe command choices ;;");
+        subcommands.forEach(each -> print("    argument:" + each.name() + ") " + function(each) + " ;;"));
+        print("  esac\n}\n");
+        subcommands.forEach(this::printZshFunctions);
+    }
+
+    private static String function(CommandSpec command) {
+        return "__" + command.qualifiedName("_");
+    }
+
+    private static String quote(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -32,6 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
             CertsCommand.class,
             DebugCommand.class,
             CompletionCommand.class,
+            ManPagesCommand.class,
             ClusterScriptCommand.class,
             TrainingCommand.class
         },
@@ -96,7 +97,8 @@ public final class Main extends CommandGroup {
             }
         }
         for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
-            if (name(command).equals(named) && command != CompletionCommand.class) { // which prints all
+            boolean describesAll = command == CompletionCommand.class || command == ManPagesCommand.class;
+            if (name(command).equals(named) && !describesAll) {
                 return alone(command);
             }
         }
