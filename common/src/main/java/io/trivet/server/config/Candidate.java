@@ -50,7 +50,7 @@ record Candidate(
     }
 
     /** A wildcard address cannot be connected to; on this machine the loopback address works instead. */
-    private static @Nullable Address local(@Nullable Address listen) {
+    static @Nullable Address local(@Nullable Address listen) {
         return listen != null && listen.isWildcard() ? new Address("127.0.0.1", listen.port()) : listen;
     }
 

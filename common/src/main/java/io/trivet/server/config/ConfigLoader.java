@@ -39,6 +39,22 @@ public final class ConfigLoader {
         return values(file, overrides).changes();
     }
 
+    /** Whether {@link #load} finds a list of members. Without one, the node is a cluster of its own. */
+    public static boolean listsMembers(@Nullable Path file, List<String> overrides) throws ConfigException {
+        return values(file, overrides).memberLines() != null;
+    }
+
+    /**
+     * How a client on the node's own machine reaches the members in a file, or null if the file lists none. It need not have a node_id.
+     *
+     * @throws ConfigException when the file cannot be read, or has an error
+     */
+    public static @Nullable LocalEndpoints local(Path file) throws ConfigException {
+        Values values = read(file);
+        values.problems.throwIfAny(file.toString());
+        return values.memberLines() == null ? null : LocalEndpoints.of(values);
+    }
+
     /**
      * The endpoints at which clients reach the members in a file, such as {@code https://10.0.0.1:8001}. The file need not have a node_id.
      *

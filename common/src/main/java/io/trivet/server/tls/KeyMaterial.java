@@ -58,6 +58,25 @@ public record KeyMaterial(
         }
     }
 
+    /** Whether one of the authorities has issued the certificate, or an intermediate one in its file. */
+    public boolean hasIssuer() throws TlsException {
+        if (certificate == null || authorities == null) {
+            return false;
+        }
+        List<X509Certificate> chain = certificate.certificates();
+        return authorities.certificates().stream()
+                .anyMatch(ca -> chain.stream().anyMatch(issued -> isSigned(issued, ca)));
+    }
+
+    private static boolean isSigned(X509Certificate certificate, X509Certificate ca) {
+        try {
+            certificate.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
     private static KeyManager[] keyManagers(PemFile certificate, PemFile key) throws TlsException {
         PrivateKey privateKey = key.privateKey();
         X509Certificate[] chain = chain(certificate, key, privateKey).toArray(X509Certificate[]::new);

@@ -46,6 +46,7 @@ public final class Endpoints {
     private static final int MAX_PORT = 65_535;
 
     private final @Nullable String variable;
+    private final InstalledNode installed;
 
     @Option(
             names = "--endpoint",
@@ -53,7 +54,7 @@ public final class Endpoints {
             description = {
                 "a node to connect to, with https:// for TLS; may be repeated",
                 "The default is the members in --config, or else the nodes in the environment variable " + VARIABLE
-                        + " (separated by commas or spaces), or else 127.0.0.1 on ports 8001 to 8003 and 8080."
+                        + " (separated by commas or spaces), or else the members in a package's /etc/trivet/trivet.yaml, or else 127.0.0.1 on ports 8001 to 8003 and 8080."
             })
     private List<String> given = List.of();
 
@@ -96,12 +97,21 @@ public final class Endpoints {
     private CommandSpec spec;
 
     public Endpoints() {
-        this(System.getenv(VARIABLE));
+        this(System.getenv(VARIABLE), System.getProperty("trivet.config"));
     }
 
-    /** @param variable the value of the environment variable */
-    Endpoints(@Nullable String variable) {
-        this.variable = variable;
+    /**
+     * @param variable the value of the environment variable
+     * @param installed the configuration of the node that was installed with this program, if any
+     */
+    Endpoints(@Nullable String variable, @Nullable String installed) {
+        this.variable = variable == null || variable.isBlank() ? null : variable;
+        this.installed = new InstalledNode(installed == null ? null : Path.of(installed), this::warn);
+    }
+
+    private void warn(String message) {
+        spec.commandLine().getErr().println("trivet: " + message);
+        spec.commandLine().getErr().flush();
     }
 
     /** Whether the command line names any. */
@@ -120,10 +130,16 @@ public final class Endpoints {
             return parse("--endpoint", String.join(",", given));
         } else if (config != null) {
             return ConfigLoader.endpoints(config).stream().map(Endpoints::parse).toList();
-        } else if (variable != null && !variable.isBlank()) {
+        } else if (variable != null) {
             return parse(VARIABLE, variable);
+        } else if (installed.isConfigured()) {
+            return installed.endpoints().stream().map(Endpoints::parse).toList();
         }
         return parse("the default", DEFAULT);
+    }
+
+    private boolean areOfInstalledNode() {
+        return !areGiven() && variable == null && installed.isConfigured();
     }
 
     /**
@@ -181,7 +197,7 @@ public final class Endpoints {
 
     /** The file whose members are asked, null for none. */
     public @Nullable Path config() {
-        return config;
+        return areOfInstalledNode() ? installed.file() : config;
     }
 
     /** Empty where there is none. */
@@ -197,7 +213,8 @@ public final class Endpoints {
 
     /** What to accept and to show where a node speaks TLS; null for what the JVM has. */
     public @Nullable SSLContext tls() {
-        return tls(null, null, null);
+        boolean isInstalled = given(authorities) == null && areOfInstalledNode();
+        return tls(isInstalled ? installed.authorities() : null, null, null);
     }
 
     /** The same for another server, with those files in place of ours that are not null. */

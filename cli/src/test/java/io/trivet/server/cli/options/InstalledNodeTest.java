@@ -1,0 +1,93 @@
+package io.trivet.server.cli.options;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.cli.Main;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+class InstalledNodeTest {
+    private static final String MEMBERS = """
+            members:
+              - {id: a, raft: "a:7001", http: "a:8001"}
+              - {id: b, raft: "b:7001", http: "b:8001"}
+            """;
+
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    private Path folder;
+
+    @Command
+    private static final class Asking {
+        @Mixin
+        private final Endpoints endpoints;
+
+        Asking(Endpoints endpoints) {
+            this.endpoints = endpoints;
+        }
+    }
+
+    private Path write(String configuration) throws Exception {
+        return Files.writeString(folder.resolve("trivet.yaml"), configuration);
+    }
+
+    private List<String> endpoints(String configuration, String variable, String... arguments) throws Exception {
+        Asking command = new Asking(new Endpoints(variable, write(configuration).toString()));
+        new CommandLine(command).setErr(new PrintWriter(err)).parseArgs(arguments);
+        return command.endpoints.all().stream().map(URI::getAuthority).toList();
+    }
+
+    @Test
+    void when_noEndpointIsGiven_then_theInstalledNodeIsAskedFirst() throws Exception {
+        assertEquals(List.of("b:8001", "a:8001"), endpoints(MEMBERS + "node_id: b", null));
+        assertEquals(
+                List.of("127.0.0.1:80", "a:8001", "b:8001"), endpoints(MEMBERS + "http: {listen: '0.0.0.0:80'}", " "));
+        assertEquals("", err.toString());
+    }
+
+    @Test
+    void when_anEndpointIsGiven_then_theInstalledNodeIsIgnored() throws Exception {
+        assertEquals(List.of("c:1"), endpoints("nonsense", "c:1"));
+        assertEquals(List.of("d:1"), endpoints("nonsense", null, "--endpoint", "d:1"));
+        assertEquals("", err.toString());
+    }
+
+    @Test
+    void when_itIsNotConfigured_then_theDefaultPortsAreAsked() throws Exception {
+        assertEquals(
+                "127.0.0.1:8001", endpoints("data_dir: /var/lib/trivet", null).get(0));
+        assertEquals("", err.toString());
+        assertEquals("127.0.0.1:8001", endpoints(MEMBERS + "nonsense: 1", null).get(0));
+        assertTrue(err.toString().contains("nonsense"), err::toString);
+    }
+
+    @Test
+    void when_itHasTls_then_theCaThatIssuedItsCertificateIsTrusted() throws Exception {
+        Path config = write(MEMBERS + "cluster_id: one");
+        PrintWriter out = new PrintWriter(err);
+        assertEquals(0, Main.run(out, out, "certs", folder.resolve("own").toString(), "--config", config.toString()));
+        Path other = Files.createDirectory(folder.resolve("other"));
+        assertEquals(0, Main.run(out, out, "certs", other.toString(), "--config", config.toString()));
+        String http = MEMBERS + "http: {tls: {certificate: '" + folder + "/own/a.crt'}}\n";
+
+        write(http + "raft: {tls: {ca: '" + folder + "/own/ca.crt'}}");
+        InstalledNode node = new InstalledNode(config, err::write);
+        assertEquals(List.of("https://a:8001", "https://b:8001"), node.endpoints());
+        assertEquals(folder.resolve("own/ca.crt"), node.authorities());
+
+        write(http + "raft: {tls: {ca: '" + other + "/ca.crt'}}");
+        assertNull(new InstalledNode(config, err::write).authorities());
+    }
+}

@@ -1,0 +1,43 @@
+package io.trivet.server.config;
+
+import io.trivet.server.config.NodeConfig.Address;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a client on a node's own machine reaches the node and the other members.
+ *
+ * @param urls those of the node first
+ * @param certificate the node's certificate for clients; null without TLS
+ * @param authorities the CA files that the configuration names, one of which may have issued that certificate
+ */
+public record LocalEndpoints(List<String> urls, @Nullable Path certificate, List<Path> authorities) {
+    static LocalEndpoints of(Values values) {
+        Path certificate = values.require(Settings.HTTP_CERTIFICATE);
+        boolean hasTls = !certificate.equals(ValueType.NONE);
+        List<Address> addresses = new ArrayList<>();
+        for (Candidate member : Candidate.all(values)) {
+            if (member.http() != null) {
+                boolean isSelf = Objects.equals(member.id(), values.given(Settings.NODE_ID));
+                addresses.add(isSelf ? 0 : addresses.size(), member.http());
+            }
+        }
+        // The machine may not reach itself at its advertised address. But only that one is sure to be in a certificate.
+        Address listen = Candidate.local(values.given(Settings.HTTP_LISTEN));
+        if (listen != null && !addresses.contains(listen)) {
+            addresses.add(hasTls ? addresses.size() : 0, listen);
+        }
+        String scheme = hasTls ? "https://" : "http://";
+        return new LocalEndpoints(
+                addresses.stream().map(address -> scheme + address).toList(),
+                hasTls ? certificate : null,
+                Stream.of(Settings.RAFT_CA, Settings.CLIENT_CA)
+                        .map(values::require)
+                        .filter(file -> !file.equals(ValueType.NONE))
+                        .toList());
+    }
+}
