@@ -72,6 +72,7 @@
     <!-- Newer parts than jraft-core and bolt ask for; docs/decisions/0002-dependency-overrides.md says why. -->
     <netty.version>4.1.137.Final</netty.version>
     <disruptor.version>3.4.4</disruptor.version>
+    <jna.version>5.19.1</jna.version>
     <jctools.version>4.0.7</jctools.version>
     <protobuf.version>3.25.9</protobuf.version>
     <gson.version>2.14.0</gson.version>
@@ -178,6 +179,11 @@
             <artifactId>hessian</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>io.undertow</groupId>

@@ -23,6 +23,11 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- For systemd's notifications. The JDK has no Unix datagram sockets. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
     <!-- For migrate. The JDK's client cannot speak gRPC: it has no trailers, and no HTTP/2 without TLS. -->
     <dependency>
       <groupId>io.grpc</groupId>
@@ -124,15 +129,21 @@
             </configuration>
           </execution>
           <execution>
-            <!-- RocksDB would unpack its library into the temporary folder at each start, and a killed process leaves it. -->
+            <!-- RocksDB and JNA would unpack their libraries into a temporary directory at each start, which may forbid running them. -->
             <id>unpack-native-library</id>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
             <phase>prepare-package</phase>
             <configuration>
-              <includeArtifactIds>rocksdbjni</includeArtifactIds>
-              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
+              <includeArtifactIds>rocksdbjni,jna</includeArtifactIds>
+              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,**/linux-x86-64/*.so,**/linux-aarch64/*.so</includes>
+              <fileMappers>
+                <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                  <pattern>^com/sun/jna/</pattern>
+                  <replacement>./</replacement>
+                </mapper>
+              </fileMappers>
               <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
               <markersDirectory>${project.build.directory}/lib/native</markersDirectory>
             </configuration>

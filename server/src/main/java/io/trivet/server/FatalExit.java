@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.StoreException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,14 +32,19 @@ public final class FatalExit implements FatalErrorHandler {
     private volatile int exitCode;
 
     private final Runnable drainLog;
+    private final Consumer<String> exits;
 
     /** For a process whose threads write their own log lines. */
     public FatalExit() {
-        this(() -> {});
+        this(() -> {}, why -> {});
     }
 
-    /** @param drainLog waits until the last log lines are written */
-    public FatalExit(Runnable drainLog) {
+    /**
+     * @param drainLog waits until the last log lines are written
+     * @param exits receives why the process exits, maybe several times; the first is the cause
+     */
+    public FatalExit(Runnable drainLog, Consumer<String> exits) {
+        this.exits = exits;
         this.drainLog = drainLog;
     }
 
@@ -66,6 +72,7 @@ public final class FatalExit implements FatalErrorHandler {
             return;
         }
         LOG.warn("{}", message);
+        exits.accept(message);
         exitCode = ExitCode.REMOVED.code();
         new Thread(() -> System.exit(ExitCode.REMOVED.code()), "trivet-end").start();
     }
@@ -114,6 +121,7 @@ public final class FatalExit implements FatalErrorHandler {
             node.close();
         }
         LOG.info("the node ends with exit code {}", code);
+        exits.accept("stopped");
         drainLog.run();
     }
 
@@ -131,8 +139,9 @@ public final class FatalExit implements FatalErrorHandler {
         return threads.contains("SIGHUP handler") ? 129 : 143;
     }
 
-    private static void say(int code, String message, @Nullable Throwable cause) {
+    private void say(int code, String message, @Nullable Throwable cause) {
         LOG.error("the node ends with exit code {}: {}", code, message, cause);
+        exits.accept(message);
     }
 
     private void end(int code) {

@@ -25,12 +25,19 @@ public final class Node implements AutoCloseable {
     private final Scheduler scheduler = SystemScheduler.INSTANCE;
     private final NodeConfig config;
     private final FatalErrorHandler fatal;
+    private final Supervisor supervisor;
     private final Parts parts = new Parts();
     private boolean isClosed;
 
-    private Node(NodeConfig config, FatalErrorHandler fatal) {
+    private Node(NodeConfig config, FatalErrorHandler fatal, Supervisor supervisor) {
         this.config = config;
         this.fatal = fatal;
+        this.supervisor = supervisor;
+    }
+
+    /** Starts a node that no service manager follows. */
+    public static Node start(NodeConfig config, FatalErrorHandler fatal) throws InterruptedException {
+        return start(config, fatal, Supervisor.NONE);
     }
 
     /**
@@ -40,10 +47,11 @@ public final class Node implements AutoCloseable {
      * @param fatal ends the process when the node's storage fails later
      * @throws Refusal when it must not start, or cannot
      */
-    public static Node start(NodeConfig config, FatalErrorHandler fatal) throws InterruptedException {
+    public static Node start(NodeConfig config, FatalErrorHandler fatal, Supervisor supervisor)
+            throws InterruptedException {
         JRaftGlobals.load();
         Names.cacheBriefly();
-        Node node = new Node(withinOpenFiles(config), fatal);
+        Node node = new Node(withinOpenFiles(config), fatal, supervisor);
         try {
             node.startOrRepair();
             return node;
@@ -74,7 +82,7 @@ public final class Node implements AutoCloseable {
 
     /** Damage that only a later phase finds is repaired by a second start. */
     private synchronized void startOrRepair() throws InterruptedException {
-        Start first = new Start(scheduler, config, parts, fatal);
+        Start first = new Start(scheduler, config, parts, fatal, supervisor);
         RaftService raft;
         try {
             raft = first.all();
@@ -83,9 +91,10 @@ public final class Node implements AutoCloseable {
                 throw e;
             }
             parts.close();
-            raft = new Start(scheduler, config, parts, fatal).all();
+            raft = new Start(scheduler, config, parts, fatal, supervisor).all();
         }
         LOG.info("{} has started", config.nodeId());
+        supervisor.isUp();
         raft.takeovers().restartBy(() -> {
             ExecutorService thread = scheduler.pool("trivet-restart", 1);
             thread.execute(this::restart);

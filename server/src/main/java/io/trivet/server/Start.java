@@ -47,6 +47,7 @@ final class Start {
     private final NodeConfig config;
     private final Parts parts;
     private final FatalErrorHandler exit;
+    private final Supervisor supervisor;
     private volatile @Nullable DataFolder locked;
 
     private record Local(LocalNode node, Listeners listeners, Inspection files) {}
@@ -54,11 +55,12 @@ final class Start {
     private record Recovered(Store store, StoreMetrics metrics, Position position) {}
 
     /** @param parts receives all that is opened; the caller closes it, also after a refusal */
-    Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit) {
+    Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit, Supervisor supervisor) {
         this.scheduler = scheduler;
         this.config = config;
         this.parts = parts;
         this.exit = exit;
+        this.supervisor = supervisor;
     }
 
     /** Blocks until the node takes part in the cluster and listens to clients. There may be no leader yet. */
@@ -80,6 +82,7 @@ final class Start {
         DataFolder folder = parts.add(DataFolder.open(config));
         locked = folder;
         Listeners listeners = new Listeners(scheduler, config, parts);
+        supervisor.listens(listeners.http::readiness, listeners.clients.each());
         RepairMetrics.register(listeners.metrics, folder);
         new RepairFolder(folder).recover();
         IdentityRules.requireIncluded(folder.identity(), folder.root());
@@ -89,7 +92,10 @@ final class Start {
                 folder,
                 Version.current(),
                 notingDamage(),
-                listeners.http::starting,
+                reason -> {
+                    listeners.http.starting(reason);
+                    supervisor.isUp();
+                },
                 listeners.metrics,
                 listeners.clients,
                 listeners.raftTls,

@@ -3,6 +3,7 @@ package io.trivet.server.cli;
 import io.trivet.server.cli.migrate.MigrateCommand;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.cli.takeover.TakeoverCommand;
 import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
@@ -81,7 +82,7 @@ public final class Main extends CommandGroup {
         withTerminal.add(new TakeoverCommand(terminal));
         CommandLine commandLine = commandLine(withTerminal, arguments);
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
-            command.getErr().println("trivet: " + Failures.sentence(failure));
+            command.getErr().println(Journal.error("trivet: " + Failures.sentence(failure)));
             return Failures.exitCode(failure).code();
         });
         commandLine.setParameterExceptionHandler((mistake, given) -> explain(mistake));

@@ -32,9 +32,11 @@ final class ManPage {
         line(".nh\n.ad l\n.SH NAME"); // no hyphenation, which would break options
         line(escape(name(command)) + " \\- " + escape(CommandModel.summary(command)));
         line(".SH SYNOPSIS");
-        String synopsis =
-                new Help(command, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
-        line(escape(synopsis.strip().replaceAll("\\|\\s+", "| ").replaceAll("=\\s+", "=").replaceAll("\\s+", " ")));
+        String synopsis = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
+        line(escape(synopsis.strip()
+                .replaceAll("\\|\\s+", "| ")
+                .replaceAll("=\\s+", "=")
+                .replaceAll("\\s+", " ")));
         line(".SH DESCRIPTION");
         paragraphs(CommandModel.text(command.usageMessage().description()));
         arguments("ARGUMENTS", command.positionalParameters());

@@ -59,7 +59,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
         out.flush();
     }
 
-    private String source() {
+    String source() {
         return file == null ? "none" : file.toAbsolutePath().normalize().toString();
     }
 

@@ -5,12 +5,18 @@ import io.trivet.server.FatalExit;
 import io.trivet.server.LogOutput;
 import io.trivet.server.Node;
 import io.trivet.server.cli.options.BaseCommand;
+import io.trivet.server.cli.systemd.Journal;
+import io.trivet.server.cli.systemd.Notifier;
+import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.DataFolder;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,6 +50,12 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
                     "validates the configuration without starting the node; prints a summary, or all errors (exit code 2)")
     private boolean check;
 
+    @Option(
+            names = "--require-members",
+            description =
+                    "refuses the first start unless the configuration lists members, instead of forming a single-node cluster")
+    private boolean requiresMembers;
+
     @Override
     public Integer call() throws ConfigException, TlsException {
         NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
@@ -55,8 +67,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
             summary.print(out(), ConfigLoader.changes(config, overrides));
             return ExitCode.OK.code();
         }
-        LoggerFactory.getLogger(ServerCommand.class).info("{}", summary.line());
-        return run(nodeConfig);
+        return run(nodeConfig, summary, !requiresMembers || ConfigLoader.listsMembers(config, overrides));
     }
 
     private static void checkTls(String section, NodeConfig.@Nullable Tls tls) throws TlsException {
@@ -65,19 +76,38 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         }
     }
 
-    private static int run(NodeConfig config) {
+    /** @param mayForm whether a new data directory may become the member of a cluster */
+    private static int run(NodeConfig config, NodeSummary summary, boolean mayForm) {
         HeapGrowth.limit();
-        FatalExit end = new FatalExit(LogOutput.install()::drain);
+        LogOutput log = LogOutput.install();
+        Journal.install();
+        LoggerFactory.getLogger(ServerCommand.class).info("{}", summary.line());
+        Notifier systemd = Notifier.start();
+        FatalExit end = new FatalExit(log::drain, systemd::exits);
         AtomicReference<@Nullable Node> node = new AtomicReference<>();
         Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end.stop(node.get()), "trivet-stop"));
         try {
-            node.set(Node.start(config, end));
+            ServiceMounts.check(config);
+            if (!mayForm && isUnused(config.dataDir())) {
+                throw Reason.CONFIGURATION.because(
+                        summary.source()
+                                + " lists no members, so this node would form a cluster of its own; set node_id and members there");
+            }
+            node.set(Node.start(config, end, systemd));
             new CountDownLatch(1).await(); // a signal ends the process
             return ExitCode.OK.code();
             // also an Error, such as the JVM throws for a missing native library: half a node must not keep running
         } catch (Throwable e) {
             return end.notStarted(e);
+        }
+    }
+
+    private static boolean isUnused(Path dataDir) {
+        try {
+            return !DataFolder.isUsed(dataDir);
+        } catch (IOException e) { // the start fails too, and names the cause
+            return false;
         }
     }
 }

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.xnio.OptionMap;
 import org.xnio.Options;
 import org.xnio.StreamConnection;
@@ -46,6 +49,13 @@ public final class IoThreads implements AutoCloseable {
     /** These threads as Undertow and XNIO use them. */
     public XnioWorker worker() {
         return worker;
+    }
+
+    /** The threads, one by one. */
+    public List<Executor> each() {
+        return IntStream.range(0, worker.getIoThreadCount())
+                .<Executor>mapToObj(worker::getIoThread)
+                .toList();
     }
 
     /**

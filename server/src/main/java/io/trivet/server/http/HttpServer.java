@@ -19,6 +19,7 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.service.ClusterService.Health;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.undertow.UndertowOptions;
@@ -63,7 +64,8 @@ public final class HttpServer {
 
     private final NodeConfig config;
     private final MetricsHandler scrape;
-    private final ProbeServer probes;
+    private final ProbeServer probeServer;
+    private volatile Probes probes;
 
     /**
      * Starts to listen. Until {@link #serve} is called, every request is answered that the node is starting.
@@ -109,7 +111,8 @@ public final class HttpServer {
                 metrics,
                 load,
                 scrape);
-        probes = new ProbeServer(config, scrape, Probes.whileStarting(dispatcher::waitsFor));
+        probes = Probes.whileStarting(dispatcher::waitsFor);
+        probeServer = new ProbeServer(config, scrape, probes);
         opened.setRootHandler(new Http2Upgrade(dispatcher));
         try {
             listener = threads.listen(
@@ -155,12 +158,17 @@ public final class HttpServer {
 
     /** Serves probes and metrics at another address too, until the result is closed. */
     public AutoCloseable listenForProbes(IoThreads threads, NodeConfig.Address address) throws IOException {
-        return probes.listen(threads, address);
+        return probeServer.listen(threads, address);
     }
 
     /** Sets what the node is waiting for before it can serve; the answers until then say so. */
     public void starting(String reason) {
         dispatcher.starting(reason);
+    }
+
+    /** What {@code /readyz} says. Does not block. */
+    public Health readiness() {
+        return probes.ready();
     }
 
     /** As {@link ResponseMemory#hasRoom}. */
@@ -181,7 +189,8 @@ public final class HttpServer {
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
         serve(routes);
-        probes.use(Probes.of(services.cluster()));
+        probes = Probes.of(services.cluster());
+        probeServer.use(probes);
     }
 
     void serve(List<Route> routes) {

@@ -60,6 +60,15 @@ final class Probes {
                 new Check("data_corruption", () -> health(ClusterService::soundness)));
     }
 
+    /** What {@code /readyz} says. */
+    Health ready() {
+        return readiness().stream()
+                .map(check -> check.health().get())
+                .filter(health -> !health.ok())
+                .findFirst()
+                .orElse(new Health(true, "ready"));
+    }
+
     private Health health(Function<ClusterService, Health> check) {
         return cluster == null ? new Health(false, "not ready: this node " + waitsFor.get()) : check.apply(cluster);
     }

@@ -1,0 +1,112 @@
+package io.trivet.server.cli.systemd;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a frozen node from a slow one. A node is frozen while an I/O thread is blocked or loops endlessly, or while a deadlock keeps it from
+ * being ready. No wall-clock time counts: a thread that is short of CPU lives if it gets any. Used by one thread.
+ */
+final class Liveness {
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    /** CPU time. An I/O thread that takes more to get to its next task is in an endless loop. */
+    private static final Duration LONGEST_TURN = Duration.ofSeconds(30);
+
+    /** @param threads the IDs of those that are stuck */
+    record Freeze(String cause, List<Long> threads) {
+        /** Begins with a line break. */
+        String stacks() {
+            return threads.stream()
+                    .filter(id -> id > 0)
+                    .map(id -> THREADS.getThreadInfo(id, Integer.MAX_VALUE))
+                    .filter(Objects::nonNull)
+                    .map(Freeze::stack)
+                    .collect(Collectors.joining());
+        }
+
+        private static String stack(ThreadInfo thread) {
+            return Arrays.stream(thread.getStackTrace())
+                    .map(frame -> "\n\tat " + frame)
+                    .collect(Collectors.joining("", "\n" + thread.getThreadName(), ""));
+        }
+    }
+
+    private final List<IoThread> ioThreads;
+    private final Duration longestTurn;
+
+    Liveness(List<Executor> ioThreads) {
+        this(ioThreads, LONGEST_TURN);
+    }
+
+    Liveness(List<Executor> ioThreads, Duration longestTurn) {
+        this.ioThreads = ioThreads.stream().map(IoThread::new).toList();
+        this.longestTurn = longestTurn;
+    }
+
+    /** Returns null if each I/O thread has made progress since null was last returned, and there is no deadlock. Does not block. */
+    @Nullable Freeze check(boolean isReady) {
+        ioThreads.forEach(IoThread::poll);
+        List<Long> stuck = ioThreads.stream()
+                .filter(thread -> !thread.hasProgressed)
+                .map(thread -> thread.id)
+                .toList();
+        if (!stuck.isEmpty()) {
+            return new Freeze("an I/O thread does not respond", stuck);
+        }
+        ioThreads.forEach(thread -> thread.hasProgressed = false);
+        long[] deadlocked = isReady ? null : THREADS.findDeadlockedThreads(); // pauses all threads
+        return deadlocked == null
+                ? null
+                : new Freeze(
+                        "threads are deadlocked",
+                        Arrays.stream(deadlocked).boxed().toList());
+    }
+
+    private final class IoThread {
+        private final Executor executor;
+        private final AtomicBoolean hasRun = new AtomicBoolean(true);
+
+        /** Negative until the first task has run. */
+        private volatile long id = -1;
+
+        private boolean hasProgressed;
+        private long cpuAtLastTask;
+        private long cpuAtLastPoll;
+
+        IoThread(Executor executor) {
+            this.executor = executor;
+        }
+
+        void poll() {
+            boolean ran = hasRun.getAndSet(false);
+            long cpu = id < 0 ? 0 : THREADS.getThreadCpuTime(id);
+            if (ran) {
+                cpuAtLastTask = cpu;
+            }
+            hasProgressed |= ran || (cpu > cpuAtLastPoll && cpu - cpuAtLastTask < longestTurn.toNanos());
+            cpuAtLastPoll = cpu;
+            try {
+                executor.execute(this::run);
+            } catch (RejectedExecutionException e) { // the node stops, or restarts for a takeover
+                hasProgressed = true;
+            }
+        }
+
+        @SuppressWarnings("deprecation") // JDK 17 has no threadId
+        private void run() {
+            id = Thread.currentThread().getId();
+            hasRun.set(true);
+        }
+    }
+}

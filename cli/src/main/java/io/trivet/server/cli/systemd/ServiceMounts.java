@@ -1,0 +1,181 @@
+package io.trivet.server.cli.systemd;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** The file systems as a service sees them: whether its sandbox lets it keep files in a directory, and whether that directory's disk is there. */
+public final class ServiceMounts {
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
+    private static final int MAX_LINKS = 40;
+
+    /**
+     * A line of proc_pid_mountinfo(5).
+     *
+     * @param root the directory of the file system that is mounted
+     * @param isMadeReadOnly whether this mount is read-only, and its file system is not
+     */
+    private record Mount(String device, Path root, Path point, boolean isMadeReadOnly) {
+        /** Whether this is a bind mount of the directory that it covers. */
+        boolean isOnItself(Mount below) {
+            return device.equals(below.device) && root.equals(below.root.resolve(below.point.relativize(point)));
+        }
+    }
+
+    private final List<Mount> mounts = new ArrayList<>();
+    private final List<Path> expected = new ArrayList<>();
+
+    ServiceMounts(String mountinfo, String fstab) {
+        for (List<String> fields : table(mountinfo)) {
+            boolean isMadeReadOnly = fields.get(5).startsWith("ro")
+                    && fields.get(fields.size() - 1).startsWith("rw");
+            mounts.add(new Mount(fields.get(2), Path.of(fields.get(3)), Path.of(fields.get(4)), isMadeReadOnly));
+        }
+        for (List<String> fields : table(fstab)) {
+            if (fields.size() > 1 && fields.get(1).startsWith("/")) {
+                expected.add(Path.of(fields.get(1)).normalize());
+            }
+        }
+    }
+
+    private static List<List<String>> table(String text) {
+        return text.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(line ->
+                        BLANKS.splitAsStream(line).map(ServiceMounts::unescape).toList())
+                .toList();
+    }
+
+    private static String unescape(String field) {
+        return ESCAPE.matcher(field)
+                .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
+    }
+
+    /**
+     * Does nothing unless this process is a service of systemd.
+     *
+     * @throws Refusal when the node would lose its data, or could not write it
+     */
+    public static void check(NodeConfig config) {
+        if (!isService()) {
+            return;
+        }
+        ServiceMounts mounts = new ServiceMounts(read("/proc/self/mountinfo"), read("/etc/fstab"));
+        mounts.checkData(config.dataDir());
+        NodeConfig.Audit audit = config.audit();
+        String obstacle = audit == null ? null : mounts.obstacle("audit.file", directoryOf(audit.file()));
+        if (obstacle != null) {
+            LoggerFactory.getLogger(ServiceMounts.class).warn("{}", obstacle);
+        }
+    }
+
+    private static Path directoryOf(Path file) {
+        return file.toAbsolutePath().resolveSibling(".").normalize();
+    }
+
+    /** Children inherit both variables. The first is set since systemd 248. */
+    private static boolean isService() {
+        String main = System.getenv("SYSTEMD_EXEC_PID");
+        return main == null
+                ? System.getenv("NOTIFY_SOCKET") != null
+                : main.equals(Long.toString(ProcessHandle.current().pid()));
+    }
+
+    private static String read(String file) {
+        try {
+            return new String(Files.readAllBytes(Path.of(file)), System.getProperty("native.encoding"));
+        } catch (IOException e) { // a machine need not have an fstab
+            return "";
+        }
+    }
+
+    void checkData(Path dataDir) {
+        Path directory = resolve(dataDir);
+        for (Path point : expected) {
+            if (directory.startsWith(point) && !isMounted(point)) {
+                throw Reason.STORAGE.because("data_dir is in " + directory + ", but " + point
+                        + " is not mounted, although" + " /etc/fstab lists it. The node starts once it is mounted");
+            }
+        }
+        String obstacle = obstacle("data_dir", directory);
+        if (obstacle != null) {
+            throw Reason.UNUSABLE_DIRECTORY.because(obstacle);
+        }
+    }
+
+    /** The sandbox mounts each writable directory on itself, so a disk's mount point may be one without the disk. */
+    private boolean isMounted(Path point) {
+        Mount above = point.getParent() == null ? null : mountOf(point.getParent());
+        return above == null
+                || mounts.stream().anyMatch(mount -> mount.point().equals(point) && !mount.isOnItself(above));
+    }
+
+    /** Why the sandbox does not let the service keep files in a directory; null if it does. */
+    @Nullable String obstacle(String setting, Path given) {
+        Path directory = resolve(given);
+        Mount mount = mountOf(directory);
+        String start = setting + " is in " + directory + ", which systemd ";
+        String other = ". Choose a directory elsewhere, such as /var/lib/trivet";
+        if (mount == null) {
+            return null;
+        } else if (mount.root().toString().contains("/systemd-private-")) {
+            return start + "empties whenever the service stops (PrivateTmp=)" + other;
+        } else if (mount.root().endsWith("inaccessible/dir")) {
+            return start + "hides from the service (ProtectHome= or InaccessiblePaths=)" + other;
+        } else if (mount.isMadeReadOnly()) {
+            return start + "makes read-only for the service (ProtectSystem=). Create it for the service's user, run"
+                    + " systemctl edit trivet, and add ReadWritePaths=" + quoted(directory) + " under [Service]";
+        }
+        return null;
+    }
+
+    private static String quoted(Path directory) {
+        String word = directory.toString().replace("%", "%%");
+        return word.contains(" ") ? '"' + word + '"' : word;
+    }
+
+    /** Of several mounts at one point, the last is on top. */
+    private @Nullable Mount mountOf(Path path) {
+        Mount found = null;
+        for (Mount mount : mounts) {
+            if (path.startsWith(mount.point())
+                    && (found == null || mount.point().startsWith(found.point()))) {
+                found = mount;
+            }
+        }
+        return found;
+    }
+
+    /** Follows symbolic links, also those to a disk that is missing. */
+    private static Path resolve(Path given) {
+        Path path = given.toAbsolutePath();
+        for (int links = 0; links < MAX_LINKS; links++) {
+            Path link = path;
+            while (link != null && !Files.isSymbolicLink(link)) {
+                link = link.getParent();
+            }
+            if (link == null) {
+                break;
+            }
+            try {
+                Path directory = Objects.requireNonNull(link.getParent()).toRealPath();
+                path = directory.resolve(Files.readSymbolicLink(link)).resolve(link.relativize(path));
+            } catch (IOException e) { // opening the directory fails too, with the cause
+                break;
+            }
+        }
+        return path.normalize();
+    }
+}

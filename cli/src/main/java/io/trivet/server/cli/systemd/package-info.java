@@ -1,0 +1,14 @@
+/**
+ * A node as a service of systemd. None of it is used unless systemd's environment variables ask for it.
+ *
+ * <ol>
+ *   <li>{@link ServiceMounts} refuses a data directory that the sandbox or a missing disk would lose.
+ *   <li>{@link Journal} gives log lines their priorities.
+ *   <li>{@link Notifier} sends the end of the start, the status and the watchdog's keep-alive, through a {@link NotifySocket}.
+ *   <li>{@link Liveness} decides whether the node is frozen.
+ * </ol>
+ */
+@NullMarked
+package io.trivet.server.cli.systemd;
+
+import org.jspecify.annotations.NullMarked;

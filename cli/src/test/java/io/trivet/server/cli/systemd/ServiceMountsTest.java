@@ -1,0 +1,71 @@
+package io.trivet.server.cli.systemd;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.failure.ExitCode;
+import io.trivet.server.failure.Refusal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The directories are none that a machine has, because symbolic links would count. */
+class ServiceMountsTest {
+    private static final ServiceMounts MOUNTS = new ServiceMounts("""
+            1 0 8:1 / / ro,relatime shared:1 master:2 - ext4 /dev/sda1 rw
+            2 1 0:44 / /m/tmp rw,nosuid - tmpfs tmpfs rw,size=1k
+            3 2 0:44 /systemd-private-8a-trivet.service-JD/tmp /m/tmp rw,nosuid - tmpfs tmpfs rw,size=1k
+            4 1 0:48 /systemd/inaccessible/dir /m/home ro,nosuid - tmpfs tmpfs rw
+            5 1 8:1 /m/lib /m/lib rw,relatime - ext4 /dev/sda1 rw
+            6 1 8:17 / /m/a\\040disk ro,relatime - ext4 /dev/sdb1 rw
+            7 6 8:17 /trivet /m/a\\040disk/trivet rw,relatime - ext4 /dev/sdb1 rw
+            8 1 8:1 /m/missing /m/missing rw,relatime - ext4 /dev/sda1 rw
+            9 1 8:1 /elsewhere /m/bound rw,relatime - ext4 /dev/sda1 rw
+            10 1 8:33 / /m/failed ro,relatime - ext4 /dev/sdc1 ro,errors=remount-ro
+            """, """
+            # /dev/sdz1 /m/lib ext4
+            /dev/sda1 / ext4 defaults 0 1
+            /dev/sda2 none swap sw
+            /dev/sdb1\t/m/a\\040disk/ ext4 nofail\r
+            /dev/sdd1 /m/missing ext4 nofail
+            /dev/sde1 /m/absent ext4 nofail
+            /elsewhere /m/bound none bind
+            nonsense
+            """);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/m/lib", "/m/tmp/../lib/a", "/m/a disk/trivet", "/m/bound/a", "/m/failed/a"})
+    void when_theSandboxIsNoObstacle_then_theStartGoesOn(Path directory) {
+        assertDoesNotThrow(() -> MOUNTS.checkData(directory));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/m/tmp/trivet, DATA_FOLDER, (PrivateTmp=)",
+        "/m/home/trivet, DATA_FOLDER, (ProtectHome=",
+        "/m/library, DATA_FOLDER, ReadWritePaths=/m/library under",
+        "/m/a disk/5%, DATA_FOLDER, ReadWritePaths=\"/m/a disk/5%%\" under",
+        "/m/missing/trivet, STORAGE, /m/missing is not mounted",
+        "/m/absent, STORAGE, /m/absent is not mounted"
+    })
+    void when_dataWouldNotStay_then_theStartIsRefused(Path directory, ExitCode code, String text) {
+        Refusal refusal = assertThrows(Refusal.class, () -> MOUNTS.checkData(directory));
+        assertEquals(code, refusal.exitCode());
+        assertTrue(refusal.getMessage().contains(text), refusal::getMessage);
+    }
+
+    @Test
+    void when_aLinkLeadsToAMissingDisk_then_theStartIsRefused(@TempDir Path folder) throws IOException {
+        Files.createSymbolicLink(folder.resolve("disk"), Path.of("/m/absent"));
+        Path link = Files.createSymbolicLink(folder.resolve("data"), Path.of("disk/trivet"));
+        Refusal refusal = assertThrows(Refusal.class, () -> MOUNTS.checkData(link.resolve("node")));
+        assertTrue(refusal.getMessage().startsWith("data_dir is in /m/absent/trivet/node,"), refusal::getMessage);
+    }
+}
