@@ -84,6 +84,7 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
         podAntiAffinity:
@@ -95,7 +96,7 @@ spec:
                   matchLabels: {app: trivet}
       containers:
         - name: trivet
-          image: trivet
+          image: trivet:0.7.0
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/trivet/trivet.yaml, --set, node_id=$(NODE)]
           env:
@@ -108,9 +109,15 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2
+          # A node listens before it replays its log, repairs itself or finds the others. This allows ten minutes for a busy machine.
+          startupProbe:
+            httpGet: {path: /livez, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 300
           livenessProbe:
             httpGet: {path: /livez, port: http}
-            initialDelaySeconds: 60
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           # Services go on sending requests for a moment when a pod is to end.
@@ -141,7 +148,7 @@ spec:
         resources:
           requests: {storage: 10Gi}
 ---
-# A backup every hour, the newest 24 of them. The volume needs room for two more.
+# A backup every hour, the newest 24 of them.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -149,8 +156,11 @@ metadata:
 spec:
   schedule: "17 * * * *"
   concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 1800
   jobTemplate:
     spec:
+      # A job that hangs, or never gets its volume, would keep all later ones from starting.
+      activeDeadlineSeconds: 3000
       backoffLimit: 2
       template:
         metadata:
@@ -162,10 +172,11 @@ spec:
             runAsUser: 10001
             runAsGroup: 10001
             fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: backup
-              image: trivet
+              image: trivet:0.7.0
               imagePullPolicy: IfNotPresent
               args: [snapshot, save, /backups, --keep, "24", --config, /etc/trivet/trivet.yaml]
               resources:
@@ -187,6 +198,7 @@ spec:
             - name: tmp
               emptyDir: {}
 ---
+# Room for the backups that are kept, and two more. A store may take a third of a node's volume.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -194,4 +206,4 @@ metadata:
 spec:
   accessModes: [ReadWriteOnce]
   resources:
-    requests: {storage: 10Gi}
+    requests: {storage: 90Gi}

@@ -1,6 +1,7 @@
 package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,16 +39,57 @@ class DeploymentFilesTest {
 
     @Test
     void when_kubernetesStartsPods_then_eachHasItsConfiguration() throws Exception {
-        List<Object> resources = StreamSupport.stream(
-                        new Yaml()
-                                .loadAll(Files.readString(DIST.resolve("kubernetes.yaml")))
-                                .spliterator(),
-                        false)
-                .toList();
+        List<Object> resources = resources("kubernetes.yaml");
         assertEquals(3, at(ofKind(resources, "StatefulSet"), "spec", "replicas"));
         check(
                 (String) at(ofKind(resources, "ConfigMap"), "data", "trivet.yaml"),
                 List.of("trivet-0", "trivet-1", "trivet-2"));
+    }
+
+    /** Without a tag, each machine would run whatever image it has. Changing the owner of all files delays each start. */
+    @Test
+    void when_kubernetesStartsAnyPod_then_itHasThisRelease_andItsVolumeAsItWas() throws IOException {
+        String version = Files.readString(DIST.resolve("pom.xml")).replaceFirst("(?s).*?<version>(.*?)<.*", "$1");
+        List<Object> resources = resources("kubernetes.yaml");
+        for (Object pod : List.of(
+                at(ofKind(resources, "StatefulSet"), "spec", "template", "spec"),
+                at(ofKind(resources, "CronJob"), "spec", "jobTemplate", "spec", "template", "spec"),
+                at(ofKind(resources("kubernetes-volume.yaml"), "Pod"), "spec"))) {
+            assertEquals("trivet:" + version, at(first(at(pod, "containers")), "image"));
+            assertEquals("OnRootMismatch", at(pod, "securityContext", "fsGroupChangePolicy"));
+        }
+    }
+
+    @Test
+    void when_aPodStartsSlowly_then_itIsNotRestartedForItsMissingQuorum() throws IOException {
+        Object pod = at(ofKind(resources("kubernetes.yaml"), "StatefulSet"), "spec", "template", "spec");
+        assertEquals("/livez", at(first(at(pod, "containers")), "startupProbe", "httpGet", "path"));
+    }
+
+    @Test
+    void when_backupsAreSavedHourly_then_eachEndsBeforeTheNext_andAllFit() throws IOException {
+        List<Object> resources = resources("kubernetes.yaml");
+        Object job = at(ofKind(resources, "CronJob"), "spec", "jobTemplate", "spec");
+        assertTrue((int) at(job, "activeDeadlineSeconds") < 3600);
+
+        List<?> arguments = (List<?>) at(first(at(job, "template", "spec", "containers")), "args");
+        int kept = Integer.parseInt((String) arguments.get(arguments.indexOf("--keep") + 1));
+        double store = gibibytes(first(at(ofKind(resources, "StatefulSet"), "spec", "volumeClaimTemplates"))) / 3;
+        assertTrue(gibibytes(ofKind(resources, "PersistentVolumeClaim")) >= (kept + 2) * store);
+    }
+
+    private static double gibibytes(Object claim) {
+        return Double.parseDouble(((String) at(claim, "spec", "resources", "requests", "storage")).replace("Gi", ""));
+    }
+
+    private static List<Object> resources(String file) throws IOException {
+        return StreamSupport.stream(
+                        new Yaml().loadAll(Files.readString(DIST.resolve(file))).spliterator(), false)
+                .toList();
+    }
+
+    private static Object first(Object list) {
+        return ((List<?>) list).get(0);
     }
 
     private static Object ofKind(List<Object> resources, String kind) {

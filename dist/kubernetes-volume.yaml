@@ -1,0 +1,39 @@
+# A pod that mounts one volume of kubernetes.yaml at /var/lib/trivet, and runs no node. Replace CLAIM by the name of the volume's claim.
+# The manual's page "Run in a StatefulSet" uses it to fetch a backup, and to restore.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: trivet-volume
+spec:
+  restartPolicy: Never
+  terminationGracePeriodSeconds: 1
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 10001
+    runAsGroup: 10001
+    fsGroup: 10001
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: {type: RuntimeDefault}
+  containers:
+    - name: trivet
+      image: trivet:0.7.0
+      imagePullPolicy: IfNotPresent
+      command: [sleep, infinity]
+      resources:
+        requests: {cpu: 100m, memory: 256Mi}
+        limits: {memory: 1Gi}
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities: {drop: [ALL]}
+      volumeMounts:
+        - {name: volume, mountPath: /var/lib/trivet}
+        - {name: config, mountPath: /etc/trivet}
+        - {name: tmp, mountPath: /tmp}
+  volumes:
+    - name: volume
+      persistentVolumeClaim: {claimName: CLAIM}
+    - name: config
+      configMap: {name: trivet}
+    - name: tmp
+      emptyDir: {}
