@@ -14,8 +14,8 @@
   <properties>
     <!-- Debian's name of the processor. -->
     <architecture>${os.arch}</architecture>
-    <programs>bin/**,runtime/bin/**,runtime/lib/jspawnhelper</programs>
-    <staged>${project.build.directory}/trivet</staged>
+    <programs>**/bin/trivet,**/bin/snapshot,**/bin/restore,**/runtime/bin/*,**/jspawnhelper,**/jexec,**/system-generators/*</programs>
+    <deb.files>${project.build.directory}/deb</deb.files>
     <packages>${project.basedir}/../target/dist</packages>
   </properties>
 
@@ -70,54 +70,37 @@
               <dataSet>
                 <data>
                   <type>directory</type>
-                  <src>${staged}</src>
+                  <src>${deb.files}</src>
                   <excludes>${programs}</excludes>
                   <mapper>
                     <type>perm</type>
-                    <prefix>/usr/lib/trivet</prefix>
                     <filemode>644</filemode>
                   </mapper>
                 </data>
                 <data>
                   <type>directory</type>
-                  <src>${staged}</src>
+                  <src>${deb.files}</src>
                   <includes>${programs}</includes>
                   <mapper>
                     <type>perm</type>
-                    <prefix>/usr/lib/trivet</prefix>
                     <filemode>755</filemode>
                   </mapper>
                 </data>
                 <data>
-                  <type>file</type>
-                  <src>${project.basedir}/trivet.yaml</src>
-                  <dst>/etc/trivet/trivet.yaml</dst>
+                  <type>link</type>
+                  <linkName>/usr/bin/trivet</linkName>
+                  <linkTarget>../lib/trivet/bin/trivet</linkTarget>
                 </data>
                 <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../LICENSE</src>
-                  <dst>/usr/share/doc/trivet/copyright</dst>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/trivet.service</src>
-                  <dst>/lib/systemd/system/trivet.service</dst>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/trivet-backup.service</src>
-                  <dst>/lib/systemd/system/trivet-backup.service</dst>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/trivet-backup.timer</src>
-                  <dst>/lib/systemd/system/trivet-backup.timer</dst>
+                  <!-- By this, the launcher finds the node's configuration. -->
+                  <type>link</type>
+                  <linkName>/usr/lib/trivet/etc</linkName>
+                  <linkTarget>/etc/trivet</linkTarget>
                 </data>
                 <data>
                   <type>link</type>
-                  <linkName>/usr/bin/trivet</linkName>
-                  <linkTarget>/usr/lib/trivet/bin/trivet</linkTarget>
-                  <symlink>true</symlink>
+                  <linkName>/usr/share/doc/trivet/manual</linkName>
+                  <linkTarget>../../../lib/trivet/docs</linkTarget>
                 </data>
               </dataSet>
             </configuration>
@@ -157,6 +140,20 @@
               <arguments>
                 <argument>archive</argument>
                 <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>deb</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <arguments>
+                <argument>deb</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
               </arguments>
             </configuration>
           </execution>
