@@ -93,8 +93,7 @@ final class KvCalls {
     }
 
     private CompletableFuture<RangeAnswer> range(Request request, RangeRequest asked) {
-        byte[] key = KeyValues.key(request, asked.getKey());
-        KeyRange range = KeyValues.range(asked.getKey(), asked.getRangeEnd());
+        KeyRange range = KeyValues.checkedRange(request, asked.getKey(), asked.getRangeEnd());
         RangeFilter filter = RangeFilters.of(asked);
         request.setSubjects(() -> List.of(Subject.ofRange(range)));
         request.authorization().require(Access.READ, range);
@@ -105,6 +104,7 @@ final class KvCalls {
                 Math.max(0, asked.getRevision()),
                 request.timeout());
         if (asked.getRangeEnd().isEmpty() && options.revision() == 0 && RangeFilters.isWholeRecord(filter)) {
+            byte[] key = range.start();
             return keys.read(key, options, request.executor())
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }

@@ -73,8 +73,7 @@ final class Transactions {
     }
 
     private KeyRange range(ByteString key, ByteString end) {
-        KeyValues.key(request, key);
-        return KeyValues.range(key, end);
+        return KeyValues.checkedRange(request, key, end);
     }
 
     private List<Operation> operations(List<RequestOp> asked) {
