@@ -122,7 +122,7 @@ class MigrateCommandTest {
         assertEquals(
                 etcd.send("PUT", "/v1/kv/2", "x").headers().firstValue("Kv-Revision"),
                 node.send("PUT", "/v1/kv/2", "x").headers().firstValue("Kv-Revision"));
-        requireRefusal("a migration into it was finished at revision", finish());
+        requireRefusal("the cluster lacks later writes to this etcd: the key '2'", finish());
     }
 
     /** etcd may be lost at any moment, and a restore of the copy would then let the record expire at once. */

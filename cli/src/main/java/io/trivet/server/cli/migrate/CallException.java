@@ -10,6 +10,8 @@ final class CallException extends Exception {
         COMPACTED,
         /** To ask for less. */
         TOO_LARGE,
+        /** Fewer records with one lease. */
+        LEASE_FULL,
         /** Another user of etcd. */
         NEEDS_USER,
         /** Another token of the cluster. */

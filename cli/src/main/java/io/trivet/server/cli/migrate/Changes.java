@@ -1,94 +1,83 @@
 package io.trivet.server.cli.migrate;
 
 import io.trivet.etcd.Event;
-import io.trivet.etcd.WatchResponse;
 import io.trivet.server.cli.migrate.CallException.Kind;
-import io.trivet.server.cli.records.Text;
-import io.trivet.server.http.migration.MigrationCalls;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** A watch of etcd, a whole revision at a time. It holds one response, which has whole revisions. */
+/**
+ * etcd's changes, a whole revision at a time. For a watch that begins in the past, etcd loads all changes since then at once. So one {@link
+ * Watch} is kept as long as possible, and a new one begins only a few revisions back.
+ */
 final class Changes implements AutoCloseable {
-    /** A step has room for this beside the revisions that it has already. */
-    private static final int MAX_REVISION_BYTES = MigrationCalls.MAX_STEP_BYTES - Mirror.STEP_BYTES - (1 << 20);
+    /** An etcd whose whole database is this small may be asked for more revisions. */
+    private static final long SMALL_BYTES = 32 << 20;
 
-    /** How long etcd may take for what it is known to have. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** etcd loads the rest again for each 1,000 revisions that it sends, and its writes wait meanwhile. */
+    private static final long MAX_REVISIONS_OF_SMALL = 10_000;
 
-    private final Connection.Responses<WatchResponse> responses;
-    private final Deque<Event> received = new ArrayDeque<>();
-    private long revision;
+    private final Reads etcd;
+    private @Nullable Watch watch;
 
-    Changes(Connection.Responses<WatchResponse> responses, long firstRevision) {
-        this.responses = responses;
-        this.revision = firstRevision;
+    Changes(Reads etcd) {
+        this.etcd = etcd;
     }
 
-    /** The next revision, which etcd is known to have. */
-    List<Event> take() throws CallException, InterruptedException {
-        List<Event> next = poll(PATIENCE);
-        if (next.isEmpty()) {
-            throw responses.lost("revision " + revision + " does not come");
-        }
-        return next;
-    }
-
-    /**
-     * The events of the next revision; none if it does not come in time.
-     *
-     * @throws CallException with {@link Kind#COMPACTED} or {@link Kind#TOO_LARGE} when it cannot come
-     */
-    List<Event> poll(Duration wait) throws CallException, InterruptedException {
-        while (received.isEmpty()) {
-            if (!receive(wait)) {
-                return List.of();
-            }
-        }
-        List<Event> events = new ArrayList<>();
-        while (!received.isEmpty() && received.getFirst().getKv().getModRevision() == revision) {
-            events.add(received.removeFirst());
-        }
-        if (events.isEmpty()) {
-            throw new CallException(Kind.COMPACTED, "etcd has left out revision " + revision);
-        } else if (events.stream()
-                        .mapToLong(event -> Mirror.bytes(event.getKv()))
-                        .sum()
-                > MAX_REVISION_BYTES) {
-            throw new CallException(Kind.TOO_LARGE, "revision " + revision + " is too large for one step");
-        }
-        revision++;
-        return events;
-    }
-
-    private boolean receive(Duration wait) throws CallException, InterruptedException {
-        WatchResponse response;
-        try {
-            response = responses.next(wait);
-        } catch (CallException e) {
-            throw e.kind() == Kind.TOO_LARGE
-                    ? new CallException(
-                            Kind.TOO_LARGE, "etcd sends too much at once, from revision " + revision + " on")
-                    : e;
-        }
-        if (response == null && responses.hasEnded()) {
-            throw responses.lost("the watch has ended");
-        } else if (response == null) {
-            return false;
-        } else if (response.getCompactRevision() != 0) {
+    /** Begins after a revision that was among etcd's newest a moment ago. */
+    void beginAfter(long revision) throws CallException, InterruptedException {
+        close();
+        watch = etcd.watch(revision + 1);
+        if (!etcd.has(revision)) { // a compaction at the first revision of a watch may drop its deletions
+            close();
             throw new CallException(Kind.COMPACTED, "etcd has compacted revision " + revision);
-        } else if (response.getCanceled()) {
-            throw responses.lost("it cancelled the watch: " + Text.line(response.getCancelReason()));
         }
-        received.addAll(response.getEventsList());
-        return true;
+    }
+
+    /** Whether the open watch serves the revisions after one. It drops those before. */
+    boolean hasAfter(long revision) {
+        return watch != null && watch.keepFrom(revision + 1);
+    }
+
+    /** Must precede {@link #take} and {@link #poll} of the revisions after this one, and follow their failure. */
+    void keepAfter(long revision) throws CallException, InterruptedException {
+        if (hasAfter(revision)) {
+            return;
+        }
+        long lag = etcd.revision() - revision;
+        if (lag > Pages.ETCD_KEYS && (lag > MAX_REVISIONS_OF_SMALL || etcd.databaseBytes() > SMALL_BYTES)) {
+            throw new CallException(
+                    Kind.TOO_LARGE, "etcd is " + lag + " revisions ahead, and would have to load them all at once");
+        }
+        beginAfter(revision);
+    }
+
+    /** See {@link Watch#take}. */
+    List<Event> take(long revision) throws CallException, InterruptedException {
+        try {
+            return Objects.requireNonNull(watch).take(revision);
+        } catch (CallException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** See {@link Watch#poll}. */
+    List<Event> poll(long revision, Duration wait) throws CallException, InterruptedException {
+        try {
+            return Objects.requireNonNull(watch).poll(revision, wait);
+        } catch (CallException e) {
+            close();
+            throw e;
+        }
     }
 
     @Override
     public void close() {
-        responses.close();
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
     }
 }

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** gRPC to one node of a {@link Peer} at a time. A call that fails goes to the next node, so only calls that may be repeated belong here. */
 final class Connection implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private static final int MAX_MESSAGE_BYTES = 32 << 20;
     private static final int WINDOW_BYTES = 4 << 20;
 
@@ -42,6 +43,7 @@ final class Connection implements AutoCloseable {
     private static final int PING_SECONDS = 10;
 
     private final Peer peer;
+    private Duration timeout = TIMEOUT;
     private int current;
     private boolean hasAnswered;
     private @Nullable ManagedChannel channel;
@@ -73,6 +75,19 @@ final class Connection implements AutoCloseable {
             }
         }
 
+        /** Waits for the next of a stream that must not end. Another thread may call it, so it leaves {@link #lost} to the caller. */
+        R take() throws CallException, InterruptedException {
+            try {
+                R response = call.read();
+                if (response == null) {
+                    throw new CallException(Kind.UNAVAILABLE, "the stream has ended");
+                }
+                return response;
+            } catch (StatusException e) {
+                throw peer.explain(e.getStatus(), node, true);
+            }
+        }
+
         boolean hasEnded() {
             return hasEnded;
         }
@@ -94,6 +109,11 @@ final class Connection implements AutoCloseable {
 
     Connection(Peer peer) {
         this.peer = peer;
+    }
+
+    /** For the calls from now on. */
+    void setTimeout(Duration timeout) {
+        this.timeout = timeout;
     }
 
     /** The one that is asked next, and has given the last response. */
@@ -159,7 +179,7 @@ final class Connection implements AutoCloseable {
     private <R extends Message> List<R> send(String method, List<? extends Message> requests, R type)
             throws StatusException, InterruptedException {
         MethodDescriptor<Message, R> descriptor = descriptor(method, MethodDescriptor.MethodType.UNARY, type);
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         List<Future<R>> calls = new ArrayList<>();
         for (Message request : requests) {
             calls.add(ClientCalls.futureUnaryCall(channel().newCall(descriptor, options), request));

@@ -15,27 +15,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param records etcd's, and deletions of those that only the cluster has
  * @param next the first key behind the page; null behind the last page
- * @param keysLeft how many etcd has behind the page
+ * @param keys how many etcd has in the page
  */
-record Difference(List<KeyValue> records, @Nullable ByteString next, long keysLeft) {
+record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     /**
-     * Reads a page of both sides. The records fit into a step.
+     * Reads the cluster's side of a page of etcd. The records fit into a step.
      *
-     * @param revision of etcd
-     * @param ownRevision of the cluster; 0 for the newest
+     * @param revision of the cluster; 0 for the newest
+     * @param maxKeyBytes of the cluster, which refuses much longer bounds
      */
-    static Difference read(Reads etcd, Reads cluster, ByteString start, long revision, long ownRevision)
+    static Difference read(RangeResponse theirs, Reads cluster, ByteString start, long revision, int maxKeyBytes)
             throws CallException, InterruptedException {
-        RangeResponse theirs = etcd.page(start, null, revision);
-        RangeResponse ours = cluster.page(start, end(theirs), ownRevision);
-        return of(theirs, ours);
+        ByteString end = Pages.next(theirs);
+        return of(
+                theirs,
+                cluster.page(shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), revision));
+    }
+
+    /** A bound that divides keys of that length in the same way. */
+    private static ByteString shortened(ByteString bound, int maxKeyBytes) {
+        return bound.size() <= maxKeyBytes ? bound : bound.substring(0, maxKeyBytes).concat(Reads.ZERO);
     }
 
     /** @param ours has no key behind the end of theirs */
     static Difference of(RangeResponse theirs, RangeResponse ours) {
-        ByteString end = ours.getMore() ? end(ours) : end(theirs);
+        ByteString end = earlier(Pages.next(ours), Pages.next(theirs));
         NavigableMap<ByteString, KeyValue> differing = new TreeMap<>(ORDER);
         theirs.getKvsList().forEach(record -> differing.put(record.getKey(), record));
         for (KeyValue own : ours.getKvsList()) {
@@ -58,8 +64,7 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keysLe
         return new Difference(
                 records,
                 next,
-                theirs.getCount()
-                        - theirs.getKvsList().stream()
+                theirs.getKvsList().stream()
                                 .filter(record -> isBefore(record, next))
                                 .count());
     }
@@ -69,7 +74,8 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keysLe
         return end == null || ORDER.compare(record.getKey(), end) < 0;
     }
 
-    private static @Nullable ByteString end(RangeResponse page) {
-        return page.getMore() ? page.getKvs(page.getKvsCount() - 1).getKey().concat(Reads.ZERO) : null;
+    /** Of two ends, where null is none. */
+    static @Nullable ByteString earlier(@Nullable ByteString one, @Nullable ByteString other) {
+        return one == null || (other != null && ORDER.compare(other, one) < 0) ? other : one;
     }
 }

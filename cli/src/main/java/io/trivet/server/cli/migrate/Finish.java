@@ -1,11 +1,9 @@
 package io.trivet.server.cli.migrate;
 
-import com.google.protobuf.ByteString;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse.Result;
 import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.cli.migrate.Mirror.EndedException;
-import io.trivet.server.migration.RecordLimits;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,17 +15,18 @@ final class Finish {
     private final LeaseCopy leases;
     private final Screen screen;
     private final Quiet quiet;
+    private final Comparison comparison;
     private final Retries retries;
-    private boolean hasDiffered;
     private boolean isSent;
 
-    Finish(Reads etcd, Target target, Mirror mirror, LeaseCopy leases, Screen screen, Quiet quiet) {
+    Finish(Reads etcd, Target target, Mirror mirror, LeaseCopy leases, Screen screen, Quiet quiet, Witness witness) {
         this.etcd = etcd;
         this.target = target;
         this.mirror = mirror;
         this.leases = leases;
         this.screen = screen;
         this.quiet = quiet;
+        this.comparison = new Comparison(etcd, witness, target.reads(), mirror, screen);
         this.retries = new Retries(screen, Duration.ofSeconds(30));
     }
 
@@ -45,7 +44,7 @@ final class Finish {
         while (true) {
             try {
                 catchUp();
-                if (compare() && open(accounts)) {
+                if (comparison.run(quiet) && open(accounts)) {
                     accounts.report(screen);
                     return mirror.revision();
                 }
@@ -75,49 +74,32 @@ final class Finish {
         }
     }
 
-    /** Returns whether all records are equal, with their revisions, versions and leases. */
-    private boolean compare() throws CallException, EndedException, InterruptedException {
-        long revision = mirror.revision();
-        for (ByteString start = ByteString.EMPTY; start != null; ) {
-            Difference page = Difference.read(etcd, target.reads(), start, revision, revision);
-            if (!page.records().isEmpty()) {
-                String difference =
-                        RecordLimits.name(page.records().get(0)) + " differs from etcd's at revision " + revision;
-                if (hasDiffered) {
-                    throw CallException.refused(difference
-                            + ", also after a new copy. Do etcd's members differ? Name only one with --from");
-                }
-                hasDiffered = true;
-                mirror.copyAgain(difference);
-                return false;
-            }
-            start = page.next();
-            if (start != null) {
-                screen.comparing(page);
-                quiet.require();
-            }
-        }
-        screen.say("all records equal etcd's at revision " + revision);
-        return true;
-    }
-
-    /** Returns false if another command has moved the migration meanwhile. */
+    /** Returns false if the copy was begun anew meanwhile, or the cluster has got users. */
     private boolean open(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
         quiet.await();
         StoredAccounts stored = accounts.read(target.status());
-        List<Long> ended = leases.copyAll();
+        List<Long> ended = leases.copyAll(quiet);
         catchUp();
         leases.requireNoRecords(ended);
-        isSent = true;
-        MigrationRequest.Finish.Builder finish = MigrationRequest.Finish.newBuilder()
-                .setRevision(mirror.revision())
-                .setAccounts(stored);
-        if (target.step(etcd.clusterId(), MigrationRequest.newBuilder().setFinish(finish))
-                        .getResult()
-                != Result.DONE) {
+        etcd.requireIntact();
+        while (true) { // another command may follow the expiry of a lease before the step arrives
+            catchUp();
+            if (!comparison.holds()) {
+                return false;
+            }
+            isSent = true;
+            MigrationRequest.Finish.Builder finish = MigrationRequest.Finish.newBuilder()
+                    .setRevision(mirror.revision())
+                    .setAccounts(stored);
+            Result result = target.step(etcd.clusterId(), MigrationRequest.newBuilder().setFinish(finish))
+                    .getResult();
+            if (result == Result.DONE) {
+                return true;
+            }
             mirror.forget();
-            return false;
+            if (result != Result.ELSEWHERE) {
+                return false;
+            }
         }
-        return true;
     }
 }

@@ -1,5 +1,9 @@
 package io.trivet.server.cli.migrate;
 
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.Map;
+import io.trivet.etcd.LeaseTimeToLiveResponse;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
@@ -14,8 +18,10 @@ import java.util.stream.Stream;
 
 /** Gives the cluster's leases the time that they have in etcd. No watch tells of leases, so it asks for each. */
 final class LeaseCopy {
-    private static final int CALLS_AT_ONCE = 64;
+    static final int CALLS_AT_ONCE = 64;
+
     private static final int LEASES_PER_STEP = 1_024;
+    private static final int NAMED_LEASES = 5;
 
     private static final Duration LEAST_PAUSE = Duration.ofSeconds(5);
 
@@ -24,31 +30,44 @@ final class LeaseCopy {
 
     private final Reads etcd;
     private final Target target;
+    private final Screen screen;
     private final Set<Long> copied = new HashSet<>();
     private long dueAt = System.nanoTime();
+    private boolean hasWarned;
 
-    LeaseCopy(Reads etcd, Target target) {
+    LeaseCopy(Reads etcd, Target target, Screen screen) {
         this.etcd = etcd;
         this.target = target;
+        this.screen = screen;
     }
 
     /** Those of some records that are not copied yet. */
     void copyNew(List<KeyValue> records) throws CallException, InterruptedException {
-        copy(records.stream().map(KeyValue::getLease).filter(id -> !copied.contains(id)));
+        copy(records.stream().map(KeyValue::getLease).filter(id -> !copied.contains(id)), null);
     }
 
     void copyAllIfDue() throws CallException, InterruptedException {
         if (System.nanoTime() - dueAt >= 0) {
-            copyAll();
+            copyAll(null);
         }
     }
 
-    /** Returns those of the cluster that etcd does not have. */
-    List<Long> copyAll() throws CallException, InterruptedException {
+    /**
+     * Returns those of the cluster that etcd does not have.
+     *
+     * @param quiet checks each lease; null while programs may use them
+     */
+    List<Long> copyAll(@Nullable Quiet quiet) throws CallException, InterruptedException {
         long begun = System.nanoTime();
         List<Long> theirs = etcd.leases();
+        List<Long> negative = theirs.stream().filter(id -> id < 0).toList();
+        if (!negative.isEmpty() && !hasWarned) {
+            screen.warn("not copied: leases with a negative id, such as " + negative.get(0) + "; etcd has "
+                    + negative.size());
+            hasWarned = true;
+        }
         copied.clear();
-        List<Long> ended = copy(Stream.concat(theirs.stream(), target.reads().leases().stream()));
+        List<Long> ended = copy(Stream.concat(theirs.stream(), target.reads().leases().stream()), quiet);
         long now = System.nanoTime();
         dueAt = now + Math.max(LEAST_PAUSE.toNanos(), PAUSE_PER_WORK * (now - begun));
         return ended;
@@ -66,14 +85,32 @@ final class LeaseCopy {
         }
     }
 
+    /** Names the leases of a step that has overfilled one. Those that take most of the step come first. */
+    static String suspects(List<KeyValue> records) {
+        Map<Long, Long> bytes = records.stream()
+                .filter(record -> record.getLease() != 0)
+                .collect(Collectors.groupingBy(KeyValue::getLease, Collectors.summingLong(Mirror::bytes)));
+        return bytes.entrySet().stream()
+                .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+                .limit(NAMED_LEASES)
+                .map(lease -> Long.toHexString(lease.getKey()))
+                .collect(Collectors.joining(" or ", "the lease ", bytes.size() > NAMED_LEASES ? " or another" : ""));
+    }
+
     /** A step that finds the migration ended changes nothing, and the next one of {@link Mirror} notices that. */
-    private List<Long> copy(Stream<Long> ids) throws CallException, InterruptedException {
+    private List<Long> copy(Stream<Long> ids, @Nullable Quiet quiet) throws CallException, InterruptedException {
         List<Long> ended = new ArrayList<>();
         for (List<Long> step :
                 Lists.partition(ids.filter(id -> id > 0).distinct().toList(), LEASES_PER_STEP)) {
             MigrationRequest.Leases.Builder leases = MigrationRequest.Leases.newBuilder();
             for (List<Long> calls : Lists.partition(step, CALLS_AT_ONCE)) {
-                leases.addAllLeases(etcd.timesToLive(calls));
+                long askedAt = Quiet.millis();
+                for (LeaseTimeToLiveResponse lease : etcd.timesToLive(calls)) {
+                    if (quiet != null) {
+                        quiet.requireUntouched(lease, askedAt);
+                    }
+                    leases.addLeases(lease);
+                }
             }
             target.step(etcd.clusterId(), MigrationRequest.newBuilder().setLeases(leases));
             copied.addAll(step);

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.migrate;
 
+import io.trivet.etcd.MigrationStatus;
 import com.google.protobuf.ByteString;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
@@ -31,6 +32,8 @@ import picocli.CommandLine.Option;
 public final class MigrateCommand extends ClusterCommand {
     /** Held, as they would lose their level otherwise. gRPC and Netty log stack traces for what the command says in a sentence. */
     private static final List<Logger> LIBRARIES = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
+
+    private static final Duration ALARM_INTERVAL = Duration.ofSeconds(5);
 
     @Mixin
     private final SourceOptions source = new SourceOptions();
@@ -97,18 +100,24 @@ public final class MigrateCommand extends ClusterCommand {
         screen.say("the copy is deleted, and the cluster takes writes");
     }
 
-    private void migrate(Peer from, Target target, Screen screen) throws CallException, InterruptedException {
+    private void migrate(Peer from, Target target, Screen screen) throws CallException, ConfigException, InterruptedException {
         try (Connection connection = new Connection(from)) {
-            Reads etcd = new Reads(connection);
-            LeaseCopy leases = new LeaseCopy(etcd, target);
-            try (Mirror mirror = new Mirror(etcd, target, leases, screen)) {
-                check(etcd, target, mirror);
+            Reads etcd = new Reads(connection, Pages.ETCD_KEYS);
+            if (isFinished(from, etcd, target, screen)) {
+                return;
+            }
+            LeaseCopy leases = new LeaseCopy(etcd, target, screen);
+            try (Mirror mirror = new Mirror(etcd, target, leases, screen);
+                    Witness witness = new Witness(from, etcd, screen)) {
+                mirror.check();
+                etcd.requireIntact();
                 if (from.login() != null && endpoints.token().isEmpty() && !finishes) {
                     screen.warn("etcd has users, but until --finish whoever reaches the cluster can read the copy");
                 }
                 if (finishes) {
-                    finish(etcd, target, mirror, leases, screen);
+                    finish(etcd, target, mirror, leases, witness, screen);
                 } else {
+                    witness.find(); // to warn before programs are down
                     follow(etcd, mirror, leases, screen);
                 }
             } catch (EndedException e) {
@@ -120,22 +129,71 @@ public final class MigrateCommand extends ClusterCommand {
         }
     }
 
-    /** What is wrong now is most likely wrong on the command line, so nothing is tried again. */
-    private static void check(Reads etcd, Target target, Mirror mirror)
-            throws CallException, EndedException, InterruptedException {
-        etcd.page(ByteString.EMPTY, null, 0);
-        target.reads().revision();
+    /**
+     * Reaches both sides, and reports a migration that is finished. What is wrong now is most likely wrong on the command line, so
+     * nothing is tried again.
+     */
+    private boolean isFinished(Peer from, Reads etcd, Target target, Screen screen)
+            throws CallException, ConfigException, InterruptedException {
+        MigrationStatus status;
+        try {
+            status = target.status();
+            target.reads().revision();
+        } catch (CallException e) {
+            status = statusAsUserOf(from, e);
+        }
+        Finished finished = new Finished(status, screen);
+        long keys;
+        try {
+            keys = etcd.count(ByteString.EMPTY);
+        } catch (CallException e) {
+            if (!finishes || !Finished.is(status) || e.kind() != CallException.Kind.UNAVAILABLE) {
+                throw e;
+            }
+            finished.reportWithoutEtcd(e);
+            return true;
+        }
         if (etcd.clusterId() == target.reads().clusterId()) {
             throw CallException.refused("--from and --endpoint name the same cluster");
+        } else if (!Finished.is(status) || finished.allowsAnother(etcd, keys)) {
+            return false;
         }
-        mirror.check();
+        finished.report(etcd);
+        return true;
+    }
+
+    /**
+     * A finished migration may have turned authentication on, with etcd's users. A password that has TLS to etcd is not sent without.
+     *
+     * @param refusal of the cluster; thrown unless the migration is finished
+     */
+    private MigrationStatus statusAsUserOf(Peer from, CallException refusal) throws CallException, ConfigException, InterruptedException {
+        Peer cluster = new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), "", from.login());
+        if (refusal.kind() == CallException.Kind.NEEDS_TOKEN
+                && from.login() != null
+                && (cluster.isEncrypted() || !from.isEncrypted())) {
+            try (Connection connection = new Connection(cluster)) {
+                MigrationStatus status = new Target(connection).status();
+                if (Finished.is(status)) {
+                    return status;
+                }
+            } catch (CallException e) {
+                refusal.addSuppressed(e);
+            }
+        }
+        throw refusal;
     }
 
     private static void follow(Reads etcd, Mirror mirror, LeaseCopy leases, Screen screen)
             throws CallException, EndedException, InterruptedException {
         Retries retries = new Retries(screen, null);
+        long checkedAt = System.nanoTime();
         while (true) {
             try {
+                if (System.nanoTime() - checkedAt > ALARM_INTERVAL.toNanos()) {
+                    etcd.requireIntact();
+                    checkedAt = System.nanoTime();
+                }
                 mirror.step();
                 if (mirror.revision() > 0) {
                     leases.copyAllIfDue();
@@ -151,24 +209,31 @@ public final class MigrateCommand extends ClusterCommand {
         }
     }
 
-    private void finish(Reads etcd, Target target, Mirror mirror, LeaseCopy leases, Screen screen)
+    private void finish(Reads etcd, Target target, Mirror mirror, LeaseCopy leases, Witness witness, Screen screen)
             throws CallException, EndedException, InterruptedException {
-        Quiet quiet = new Quiet(etcd, quietTime, target.status());
-        Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet);
-        long revision;
-        try {
-            revision = finish.run(new AccountCopy(etcd, skipsUsers ? null : temporary));
-        } catch (CallException e) {
-            throw finish.isSent()
-                    ? CallException.refused(
-                            e.getMessage()
-                                    + ". The migration may be finished: then the cluster takes writes, and this command says so when you run it again")
-                    : closed(e, mirror);
-        }
-        screen.say("finished: the cluster takes writes, from revision " + (revision + 1) + " on");
-        String write = quiet.firstWrite();
-        if (write != null) {
-            throw CallException.refused("a program has written to etcd since, and the cluster lacks that: " + write);
+        try (Quiet quiet = new Quiet(etcd, quietTime, target.status())) {
+            Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet, witness);
+            long revision;
+            try {
+                revision = finish.run(new AccountCopy(etcd, skipsUsers ? null : temporary));
+            } catch (CallException e) {
+                throw finish.isSent()
+                        ? CallException.refused(
+                                e.getMessage()
+                                        + ". The migration may be finished: then the cluster takes writes, and this command says so when you run it again")
+                        : closed(e, mirror);
+            }
+            try {
+                etcd.requireIntact();
+            } catch (CallException e) {
+                throw CallException.refused("the migration is finished, but " + e.getMessage());
+            }
+            screen.say("finished: the cluster takes writes, from revision " + (revision + 1) + " on");
+            String write = quiet.firstWrite();
+            if (write != null) {
+                throw CallException.refused(
+                        "a program has written to etcd since, and the cluster lacks that: " + write);
+            }
         }
     }
 

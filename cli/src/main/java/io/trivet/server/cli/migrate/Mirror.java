@@ -1,5 +1,8 @@
 package io.trivet.server.cli.migrate;
 
+import io.trivet.server.http.migration.MigrationCalls;
+import io.trivet.etcd.RangeResponse;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.Event;
 import io.trivet.etcd.KeyValue;
@@ -21,6 +24,10 @@ final class Mirror implements AutoCloseable {
     static final int STEP_BYTES = 2 << 20;
 
     private static final int STEP_REVISIONS = 2_000;
+    private static final int STEP_DELETIONS = 1_000;
+
+    /** A step has room for this beside the revisions that it has already. */
+    private static final int MAX_REVISION_BYTES = MigrationCalls.MAX_STEP_BYTES - STEP_BYTES - (1 << 20);
 
     /**
      * A copy stays so far behind etcd. It ends with the first of these revisions, so a client that has listed a part of the keys finds its
@@ -34,6 +41,7 @@ final class Mirror implements AutoCloseable {
     private final Target target;
     private final LeaseCopy leases;
     private final Screen screen;
+    private final Changes changes;
     private RecordLimits limits = RecordLimits.HIGHEST;
     private boolean hasBegun;
     private long steps;
@@ -41,8 +49,8 @@ final class Mirror implements AutoCloseable {
     /** Null when the cluster must be asked for it. */
     private @Nullable MigrationPosition position;
 
-    /** Gives the revision behind the position next. Null before it is needed. */
-    private @Nullable Changes changes;
+    /** Whether the running copy began without records that have a lease. */
+    private boolean hasEmptiedLeases;
 
     /** Another command has finished or aborted the migration. */
     static final class EndedException extends Exception {
@@ -59,6 +67,7 @@ final class Mirror implements AutoCloseable {
         this.target = target;
         this.leases = leases;
         this.screen = screen;
+        this.changes = new Changes(etcd);
     }
 
     /** At most what a record takes of a step, on the wire and in the log. */
@@ -69,6 +78,11 @@ final class Mirror implements AutoCloseable {
     /** Whether the cluster is known to have been closed for writes. */
     boolean hasBegun() {
         return hasBegun;
+    }
+
+    /** The cluster's limit. */
+    int maxKeyBytes() {
+        return limits.maxKeyBytes();
     }
 
     /** How many the cluster has done for this command. */
@@ -92,18 +106,25 @@ final class Mirror implements AutoCloseable {
                 follow(position);
             }
         } catch (CallException e) {
+            MigrationPosition stuck = position;
             forget();
-            if (e.kind() != Kind.COMPACTED && e.kind() != Kind.TOO_LARGE) {
+            if (e.isFinal() || e.kind() == Kind.UNAVAILABLE) {
                 throw e;
             }
-            copyAgain(String.valueOf(e.getMessage()));
+            Thread.sleep(IDLE.toMillis()); // another command may have the changes that this one lacks
+            if (stuck != null && !target.status().getPosition().equals(stuck)) {
+                return;
+            } else if (e.kind() == Kind.LEASE_FULL) {
+                emptyLeases(String.valueOf(e.getMessage()));
+            } else {
+                copyAgain(String.valueOf(e.getMessage()));
+            }
         }
     }
 
     /** Has the next step ask the cluster where it is. */
     void forget() {
         position = null;
-        close();
     }
 
     /** Checks that the cluster can take this etcd, and changes nothing. */
@@ -115,10 +136,7 @@ final class Mirror implements AutoCloseable {
             throw new EndedException(status.getFinishedAt());
         } else if (!status.hasSource() && status.getKeys() > 0) {
             throw CallException.refused("the cluster has records, " + status.getKeys()
-                    + " of them, and must have none; trivet list shows them"
-                    + (status.getFinishedAt() == 0
-                            ? ""
-                            : "; a migration into it was finished at revision " + status.getFinishedAt()));
+                    + " of them, which trivet list shows; a migration needs a cluster without any");
         } else if (status.hasSource() && status.getSource() == Migration.ABORTED) {
             throw CallException.refused(
                     "a migration is being aborted; if no other command is doing that, migrate --abort ends it");
@@ -138,7 +156,10 @@ final class Mirror implements AutoCloseable {
     private void resume() throws CallException, EndedException, InterruptedException {
         MigrationStatus status = check();
         long own = status.getPosition().getRevision();
-        if (status.hasSource() && etcd.has(own)) {
+        if (status.hasSource() && (changes.hasAfter(own) || etcd.has(own))) {
+            if (status.getPosition().hasNextKey() && !changes.hasAfter(own)) {
+                screen.expect(etcd.count(status.getPosition().getNextKey()));
+            }
             position = status.getPosition();
             return;
         } else if (status.hasSource()) {
@@ -160,8 +181,37 @@ final class Mirror implements AutoCloseable {
         begin(etcd.newest());
     }
 
+    /**
+     * A lease may have been too full only in the past, or only together with records that etcd has deleted since. So the copy begins
+     * anew, without any record that has a lease. If that overfills one too, it is too full now.
+     */
+    private void emptyLeases(String reason) throws CallException, EndedException, InterruptedException {
+        if (hasEmptiedLeases) {
+            throw CallException.refused(reason + ": 100,000 records or 64 MiB; spread them over several leases");
+        }
+        copyAgain(reason);
+        for (ByteString start = ByteString.EMPTY; start != null; ) {
+            RangeResponse page = target.reads().page(start, null, 0);
+            List<KeyValue> deletions = page.getKvsList().stream()
+                    .filter(record -> record.getLease() != 0)
+                    .map(record -> KeyValue.newBuilder().setKey(record.getKey()).build())
+                    .toList();
+            for (List<KeyValue> step : Lists.partition(deletions, STEP_DELETIONS)) {
+                if (position == null || !sendCopy(position, position, step)) {
+                    return;
+                }
+            }
+            start = Pages.next(page);
+        }
+        hasEmptiedLeases = position != null;
+    }
+
     private void begin(long revision) throws CallException, InterruptedException {
-        boolean isDone = send(MigrationRequest.newBuilder().setBegin(revision), at(revision, ByteString.EMPTY));
+        changes.beginAfter(revision); // before a busy etcd is far ahead; from now on it sends them, whatever it compacts
+        screen.expect(etcd.count(ByteString.EMPTY));
+        hasEmptiedLeases = false;
+        boolean isDone =
+                send(MigrationRequest.newBuilder().setBegin(revision), List.of(), at(revision, ByteString.EMPTY));
         if (isDone && !hasBegun) {
             screen.say("the cluster takes no writes until the migration is finished");
             hasBegun = true;
@@ -174,10 +224,11 @@ final class Mirror implements AutoCloseable {
             return;
         }
         MigrationPosition from = Objects.requireNonNull(position);
-        changes(from); // from now on etcd sends them, whatever it compacts
+        changes.keepAfter(from.getRevision());
         Difference page;
         try {
-            page = Difference.read(etcd, target.reads(), from.getNextKey(), from.getRevision(), 0);
+            RangeResponse theirs = etcd.page(from.getNextKey(), null, from.getRevision());
+            page = Difference.read(theirs, target.reads(), from.getNextKey(), 0, maxKeyBytes());
         } catch (CallException e) {
             if (e.kind() != Kind.COMPACTED || etcd.revision() <= from.getRevision()) {
                 throw e;
@@ -203,8 +254,9 @@ final class Mirror implements AutoCloseable {
             throws CallException, InterruptedException {
         List<KeyValue> records = new ArrayList<>();
         long reached = from.getRevision();
+        changes.keepAfter(reached);
         for (long bytes = 0; reached < revision && bytes < STEP_BYTES; reached++) {
-            for (Event event : changes(from).take()) {
+            for (Event event : fitting(changes.take(reached + 1))) {
                 if (Difference.isBefore(event.getKv(), nextKey)) {
                     records.add(event.getKv());
                     bytes += bytes(event.getKv());
@@ -221,14 +273,17 @@ final class Mirror implements AutoCloseable {
         } else if (sendCopy(here, at(here.getRevision(), null), List.of()) && etcd.newest() == here.getRevision()) {
             recall(here.getRevision());
         }
+        if (revision() > 0) {
+            screen.say("not copied: etcd's history up to revision " + revision() + ", and any keys of the v2 API");
+        }
     }
 
     /** Without it only a watch from this very revision is cancelled as compacted. It is left out where etcd has deleted something there. */
     private void recall(long revision) throws CallException, InterruptedException {
         List<Event> events = List.of();
         if (revision > 1) {
-            try (Changes watch = etcd.watch(revision, false)) {
-                events = watch.poll(IDLE.multipliedBy(2));
+            try (Watch watch = etcd.watch(revision)) {
+                events = fitting(watch.poll(revision, IDLE.multipliedBy(2)));
             } catch (CallException e) {
                 return;
             }
@@ -247,19 +302,20 @@ final class Mirror implements AutoCloseable {
     }
 
     private void follow(MigrationPosition from) throws CallException, InterruptedException {
-        Changes watch = changes(from);
+        hasEmptiedLeases = false;
+        changes.keepAfter(from.getRevision());
         List<KeyValue> records = new ArrayList<>();
         long reached = from.getRevision();
         long bytes = 0;
-        List<Event> events = reached < etcd.revision() ? watch.take() : watch.poll(IDLE);
+        List<Event> events = reached < etcd.revision() ? changes.take(reached + 1) : changes.poll(reached + 1, IDLE);
         while (!events.isEmpty()) {
-            for (Event event : events) {
+            for (Event event : fitting(events)) {
                 records.add(event.getKv());
                 bytes += bytes(event.getKv());
             }
             reached++;
             boolean isFull = bytes >= STEP_BYTES || reached - from.getRevision() >= STEP_REVISIONS;
-            events = isFull ? List.of() : reached < etcd.newest() ? watch.take() : watch.poll(Duration.ZERO);
+            events = isFull ? List.of() : reached < etcd.newest() ? changes.take(reached + 1) : changes.poll(reached + 1, Duration.ZERO);
         }
         requireFit(records);
         if (records.isEmpty()) {
@@ -268,23 +324,21 @@ final class Mirror implements AutoCloseable {
                 forget();
             }
         } else {
-            leases.copyNew(records);
             send(
                     MigrationRequest.newBuilder()
                             .setFollow(MigrationRequest.Follow.newBuilder().addAllChanges(records)),
+                    records,
                     at(reached, null));
         }
     }
 
-    /** A compaction at the first revision of a watch may drop its deletions, so the one before it must be there. */
-    private Changes changes(MigrationPosition here) throws CallException, InterruptedException {
-        if (changes == null) {
-            changes = etcd.watch(here.getRevision() + 1, false);
-            if (!etcd.has(here.getRevision())) {
-                throw new CallException(Kind.COMPACTED, "etcd has compacted revision " + here.getRevision());
-            }
+    /** Returns the events of a revision, if a step has room for them. */
+    private static List<Event> fitting(List<Event> events) throws CallException {
+        if (events.stream().mapToLong(event -> bytes(event.getKv())).sum() > MAX_REVISION_BYTES) {
+            throw new CallException(
+                    Kind.TOO_LARGE, "revision " + events.get(0).getKv().getModRevision() + " is too large for one step");
         }
-        return changes;
+        return events;
     }
 
     /** A record that is too large does no harm if etcd no longer has it. */
@@ -292,7 +346,7 @@ final class Mirror implements AutoCloseable {
         for (KeyValue record : records) {
             String refusal = limits.refusal(record);
             if (refusal != null) {
-                boolean stays = etcd.get(record.getKey()).stream().anyMatch(now -> limits.refusal(now) != null);
+                boolean stays = etcd.get(record.getKey(), 0).stream().anyMatch(now -> limits.refusal(now) != null);
                 throw new CallException(
                         stays ? Kind.REFUSED : Kind.TOO_LARGE,
                         stays ? refusal : "etcd no longer has a record that was too large");
@@ -302,20 +356,28 @@ final class Mirror implements AutoCloseable {
 
     private boolean sendCopy(MigrationPosition from, MigrationPosition to, List<KeyValue> records)
             throws CallException, InterruptedException {
-        leases.copyNew(records);
         return send(
                 MigrationRequest.newBuilder()
                         .setCopy(MigrationRequest.Copy.newBuilder()
                                 .setFrom(from)
                                 .setTo(to)
                                 .addAllRecords(records)),
+                records,
                 to);
     }
 
     /** Returns whether the cluster has done it. */
-    private boolean send(MigrationRequest.Builder step, MigrationPosition to)
+    private boolean send(MigrationRequest.Builder step, List<KeyValue> records, MigrationPosition to)
             throws CallException, InterruptedException {
-        Result result = target.step(etcd.clusterId(), step).getResult();
+        leases.copyNew(records);
+        Result result;
+        try {
+            result = target.step(etcd.clusterId(), step).getResult();
+        } catch (CallException e) {
+            throw e.kind() == Kind.LEASE_FULL
+                    ? new CallException(e.kind(), LeaseCopy.suspects(records) + " exceeds the limit of a lease")
+                    : e;
+        }
         if (result == Result.DONE) {
             position = to;
             steps++;
@@ -335,9 +397,6 @@ final class Mirror implements AutoCloseable {
 
     @Override
     public void close() {
-        if (changes != null) {
-            changes.close();
-            changes = null;
-        }
+        changes.close();
     }
 }

@@ -54,6 +54,10 @@ record Peer(
                 text.contains("too many requests")
                         ? Kind.UNAVAILABLE
                         : text.contains("space") ? Kind.REFUSED : Kind.TOO_LARGE;
+            case FAILED_PRECONDITION ->
+                text.contains("a lease has at most")
+                        ? Kind.LEASE_FULL
+                        : text.contains("learner") ? Kind.UNAVAILABLE : Kind.REFUSED;
             default -> text.contains("learner") ? Kind.UNAVAILABLE : Kind.REFUSED;
         };
         if (kind == Kind.UNAVAILABLE) {
@@ -63,6 +67,11 @@ record Peer(
                     + (name.equals(ETCD) ? " does not speak etcd's API v3" : " is no node of Trivet 0.6 or later"));
         }
         return new CallException(kind, name + " refuses: " + text);
+    }
+
+    /** Whether all its nodes are reached with TLS. */
+    boolean isEncrypted() {
+        return nodes.stream().allMatch(node -> node.getScheme().equals("https"));
     }
 
     /** Whether a new login may help. */

@@ -1,20 +1,50 @@
 package io.trivet.server.cli.migrate;
 
+import com.google.common.collect.Lists;
 import io.trivet.etcd.Event;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.server.cli.migrate.CallException.Kind;
 import io.trivet.server.migration.RecordLimits;
+import io.trivet.statemachine.command.MigrationStep.CopiedLease;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Notices programs that write to etcd. The deletion of a record with a lease is taken for its expiry, which goes on without them. */
-final class Quiet {
+/**
+ * Notices programs that write to etcd. Leases expire without them, and a watch shows that like any deletion. So it notes when each lease
+ * is due, and takes a deletion for an expiry only if its lease was due and has ended.
+ */
+final class Quiet implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    /** A TTL is told in whole seconds. */
+    private static final long ROUNDING_MILLIS = 1_000;
+
     private final Reads etcd;
+    private final Changes changes;
     private final long endsAt;
+    private final Map<Long, Deadline> deadlines = new HashMap<>();
     private long checked;
+
+    /**
+     * When a lease expires if it is left alone, by {@link #millis}.
+     *
+     * @param term etcd's; a new leader renews all leases
+     */
+    private record Deadline(long earliest, long latest, long term) {
+        static Deadline of(LeaseTimeToLiveResponse lease, long askedAt) {
+            long seconds = Math.min(lease.getTTL(), CopiedLease.MAX_TTL);
+            return new Deadline(
+                    askedAt + TimeUnit.SECONDS.toMillis(Math.min(seconds, lease.getGrantedTTL())) - ROUNDING_MILLIS,
+                    millis() + TimeUnit.SECONDS.toMillis(seconds) + ROUNDING_MILLIS,
+                    lease.getHeader().getRaftTerm());
+        }
+    }
 
     /**
      * @param time for how long etcd must be quiet at least
@@ -22,10 +52,21 @@ final class Quiet {
      */
     Quiet(Reads etcd, Duration time, MigrationStatus cluster) throws CallException, InterruptedException {
         this.etcd = etcd;
+        this.changes = new Changes(etcd);
         this.checked = etcd.revision();
         boolean isCopied = cluster.hasSource() && cluster.getPosition().getRevision() == checked;
         this.endsAt = System.nanoTime()
                 + time.minusMillis(isCopied ? cluster.getUnchangedMillis() : 0).toNanos();
+        changes.beginAfter(checked);
+        for (List<Long> leases : Lists.partition(etcd.leases(), LeaseCopy.CALLS_AT_ONCE)) {
+            long askedAt = millis();
+            etcd.timesToLive(leases).forEach(lease -> deadlines.put(lease.getID(), Deadline.of(lease, askedAt)));
+        }
+    }
+
+    /** A monotonic clock. The longest TTL overflows in nanoseconds. */
+    static long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Waits for what is left of the time. */
@@ -40,23 +81,52 @@ final class Quiet {
     void require() throws CallException, InterruptedException {
         String write = firstWrite();
         if (write != null) {
-            throw CallException.refused("programs still write to etcd: " + write + ". Stop them, and run this again");
+            throw refusal(write);
         }
+    }
+
+    /**
+     * Checks a lease, whose changes raise no revision.
+     *
+     * @param askedAt by {@link #millis}
+     */
+    void requireUntouched(LeaseTimeToLiveResponse lease, long askedAt) throws CallException {
+        Deadline before = deadlines.get(lease.getID());
+        Deadline now = Deadline.of(lease, askedAt);
+        String name = "the lease " + Long.toHexString(lease.getID());
+        if (lease.getGrantedTTL() == 0) {
+            if (!isDue(lease.getID())) {
+                throw refusal(name + " was revoked");
+            }
+        } else if (before == null) {
+            throw refusal(name + " was granted");
+        } else if (now.earliest > before.latest && now.term == before.term) {
+            throw refusal(name + " was renewed");
+        }
+    }
+
+    private static CallException refusal(String write) {
+        return CallException.refused("programs still write to etcd: " + write + ". Stop them, and run this again");
     }
 
     /** Describes the first write of a program since the last call; null if there is none. */
     @Nullable String firstWrite() throws CallException, InterruptedException {
         long newest = etcd.revision();
-        if (newest <= checked) {
-            return null;
-        }
-        try (Changes changes = etcd.watch(checked + 1, true)) {
+        try {
             for (; checked < newest; checked++) {
-                for (Event event : changes.take()) {
-                    if (event.getType() == Event.EventType.PUT
-                            || event.getPrevKv().getLease() == 0) {
-                        return RecordLimits.name(event.getKv()) + " has changed at revision " + (checked + 1);
-                    }
+                changes.keepAfter(checked);
+                List<Event> events = changes.take(checked + 1);
+                Event write = events.stream()
+                        .filter(event -> event.getType() == Event.EventType.PUT)
+                        .findFirst()
+                        .orElse(null);
+                if (write == null && !hasExpired(events.get(0))) {
+                    write = events.get(0);
+                } else if (write == null && events.size() > 1 && !hasExpired(events.get(events.size() - 1))) {
+                    write = events.get(events.size() - 1);
+                }
+                if (write != null) {
+                    return RecordLimits.name(write.getKv()) + " has changed at revision " + (checked + 1);
                 }
             }
             return null;
@@ -66,5 +136,26 @@ final class Quiet {
             }
             throw e;
         }
+    }
+
+    /** Reads the one record. With {@code prev_kv}, etcd would load all that a revision has deleted. */
+    private boolean hasExpired(Event deletion) throws CallException, InterruptedException {
+        KeyValue key = deletion.getKv();
+        List<KeyValue> before = etcd.get(key.getKey(), key.getModRevision() - 1);
+        long lease = before.isEmpty() ? 0 : before.get(0).getLease();
+        return lease != 0
+                && isDue(lease)
+                && etcd.timesToLive(List.of(lease)).get(0).getTTL() <= 0;
+    }
+
+    /** A lease without a deadline had ended before the deadlines were read. */
+    private boolean isDue(long lease) {
+        Deadline deadline = deadlines.get(lease);
+        return deadline == null || millis() >= deadline.earliest;
+    }
+
+    @Override
+    public void close() {
+        changes.close();
     }
 }

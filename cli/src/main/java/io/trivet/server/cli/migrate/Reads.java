@@ -1,5 +1,15 @@
 package io.trivet.server.cli.migrate;
 
+import java.net.URI;
+import io.trivet.etcd.StatusResponse;
+import io.trivet.etcd.StatusRequest;
+import io.trivet.etcd.MemberListResponse;
+import io.trivet.etcd.MemberListRequest;
+import io.trivet.etcd.Member;
+import io.trivet.etcd.AlarmType;
+import io.trivet.etcd.AlarmResponse;
+import io.trivet.etcd.AlarmRequest;
+import io.trivet.etcd.AlarmMember;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.AuthRoleListRequest;
 import io.trivet.etcd.AuthRoleListResponse;
@@ -19,27 +29,34 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.cli.migrate.CallException.Kind;
-import io.trivet.server.migration.RecordLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What both sides are asked through etcd's API. Nothing here writes, and all reads are linearizable. */
+/** What both sides are asked through etcd's API. Nothing here writes, and all reads of the newest revision are linearizable. */
 final class Reads {
     /** As a key the first of all, as an end none. */
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    private static final int PAGE_BYTES = 2 << 20;
-    private static final int MAX_PAGE_KEYS = 2_000;
-
     private final Connection connection;
+    private final Pages pages;
     private long clusterId;
+    private long member;
     private long newest;
 
-    /** etcd limits a page by its keys alone, so this follows the size of the values. */
-    private int pageKeys = 16;
-
-    Reads(Connection connection) {
+    /** @param mostKeys that one request may ask for */
+    Reads(Connection connection, int mostKeys) {
         this.connection = connection;
+        this.pages = new Pages(this::rangeOfPage, mostKeys);
+    }
+
+    /** The id of the one that has served the last read. */
+    long member() {
+        return member;
+    }
+
+    /** See {@link Connection#node}. */
+    URI node() {
+        return connection.node();
     }
 
     /** Known after the first read. */
@@ -70,40 +87,36 @@ final class Reads {
         }
     }
 
-    /** The current record of a key: one, or none. */
-    List<KeyValue> get(ByteString key) throws CallException, InterruptedException {
-        return range(RangeRequest.newBuilder().setKey(key)).getKvsList();
-    }
-
     /**
-     * The first records of a range.
+     * The record of a key: one, or none.
      *
-     * @param start empty for the first key of all
-     * @param end null for none
      * @param revision 0 for the newest
      */
+    List<KeyValue> get(ByteString key, long revision) throws CallException, InterruptedException {
+        return range(RangeRequest.newBuilder().setKey(key).setRevision(revision)).getKvsList();
+    }
+
+    /** How many keys there are from one on. */
+    long count(ByteString start) throws CallException, InterruptedException {
+        return pages.count(start, null, 0);
+    }
+
+    /** See {@link Pages#read}. */
     RangeResponse page(ByteString start, @Nullable ByteString end, long revision)
             throws CallException, InterruptedException {
-        RangeRequest.Builder request = RangeRequest.newBuilder()
-                .setKey(start.isEmpty() ? ZERO : start)
-                .setRangeEnd(end == null ? ZERO : end)
-                .setRevision(revision);
-        while (true) {
-            try {
-                RangeResponse page = range(request.setLimit(pageKeys));
-                long fitting = (long) PAGE_BYTES * Math.max(1, page.getKvsCount()) / page.getSerializedSize();
-                pageKeys = (int) Math.max(1, Math.min(fitting, Math.min(4 * pageKeys, MAX_PAGE_KEYS)));
-                return page;
-            } catch (CallException e) {
-                if (e.kind() != Kind.TOO_LARGE) {
-                    throw e;
-                } else if (pageKeys == 1) {
-                    KeyValue record = range(request.setKeysOnly(true)).getKvs(0);
-                    throw CallException.refused(
-                            "the value of " + RecordLimits.name(record) + " is longer than limits.max_value can be");
-                }
-                pageKeys = Math.max(1, pageKeys / 8);
+        return pages.read(start, end, revision);
+    }
+
+    /** A member that has a revision serves it without its leader. After a change of the member, the next may lack it yet. */
+    private RangeResponse rangeOfPage(RangeRequest.Builder request) throws CallException, InterruptedException {
+        boolean isThere = request.getRevision() > 0 && request.getRevision() <= newest;
+        try {
+            return range(request.setSerializable(isThere));
+        } catch (CallException e) {
+            if (!isThere || e.kind() != Kind.UNAVAILABLE) {
+                throw e;
             }
+            return range(request.setSerializable(false));
         }
     }
 
@@ -115,8 +128,47 @@ final class Reads {
                     connection.node() + " belongs to another cluster than the node that was asked before");
         }
         clusterId = response.getHeader().getClusterId();
-        newest = response.getHeader().getRevision();
+        member = response.getHeader().getMemberId();
+        newest = Math.max(request.getSerializable() ? newest : 0, response.getHeader().getRevision());
         return response;
+    }
+
+    /** etcd goes on serving reads under this alarm. */
+    void requireIntact() throws CallException, InterruptedException {
+        AlarmResponse alarms = connection.call(
+                "etcdserverpb.Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance());
+        for (AlarmMember alarm : alarms.getAlarmsList()) {
+            if (alarm.getAlarm() == AlarmType.CORRUPT) {
+                throw CallException.refused("etcd has a CORRUPT alarm"
+                        + (alarm.getMemberID() == 0 ? "" : " for its member " + Long.toHexString(alarm.getMemberID()))
+                        + ", so its records may be wrong; remove the corrupt member, then run etcdctl alarm disarm");
+            }
+        }
+    }
+
+    List<Member> members() throws CallException, InterruptedException {
+        return connection
+                .call(
+                        "etcdserverpb.Cluster/MemberList",
+                        MemberListRequest.getDefaultInstance(),
+                        MemberListResponse.getDefaultInstance())
+                .getMembersList();
+    }
+
+    /** What all revisions take. The highest number if etcd tells that only to root. */
+    long databaseBytes() throws CallException, InterruptedException {
+        try {
+            StatusResponse status = connection.call(
+                    "etcdserverpb.Maintenance/Status",
+                    StatusRequest.getDefaultInstance(),
+                    StatusResponse.getDefaultInstance());
+            return status.getDbSizeInUse() > 0 ? status.getDbSizeInUse() : status.getDbSize();
+        } catch (CallException e) {
+            if (e.isFinal()) {
+                return Long.MAX_VALUE;
+            }
+            throw e;
+        }
     }
 
     List<Long> leases() throws CallException, InterruptedException {
@@ -171,16 +223,15 @@ final class Reads {
     }
 
     /** Of all keys. Without fragments: to make those of a large deletion takes etcd minutes. */
-    Changes watch(long firstRevision, boolean withPrevious) throws CallException, InterruptedException {
+    Watch watch(long firstRevision) throws CallException, InterruptedException {
         revision();
         WatchRequest request = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(ZERO)
                         .setRangeEnd(ZERO)
-                        .setStartRevision(firstRevision)
-                        .setPrevKv(withPrevious))
+                        .setStartRevision(firstRevision))
                 .build();
-        return new Changes(
+        return new Watch(
                 connection.open("etcdserverpb.Watch/Watch", request, false, WatchResponse.getDefaultInstance()),
                 firstRevision);
     }

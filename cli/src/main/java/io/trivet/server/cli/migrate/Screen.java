@@ -14,6 +14,7 @@ final class Screen {
     private String lastProgress = "";
     private String lastWarning = "";
     private long copiedBytes;
+    private long keysLeft;
     private boolean hasCaughtUp;
 
     Screen(PrintWriter out, PrintWriter err) {
@@ -36,15 +37,22 @@ final class Screen {
         lastProgress = "";
     }
 
+    /** Begins the countdown of a copy or a comparison. */
+    void expect(long keys) {
+        keysLeft = keys;
+    }
+
     void copying(Difference page) {
+        keysLeft = Math.max(0, keysLeft - page.keys());
         copiedBytes += page.records().stream()
                 .mapToLong(record -> record.getKey().size() + record.getValue().size())
                 .sum();
-        progress("copying: " + Sizes.format(copiedBytes) + " so far, " + page.keysLeft() + " keys to go");
+        progress("copying: " + Sizes.format(copiedBytes) + " so far, " + keysLeft + " keys to go");
     }
 
     void comparing(Difference page) {
-        progress("comparing: " + page.keysLeft() + " keys to go");
+        keysLeft = Math.max(0, keysLeft - page.keys());
+        progress("comparing: " + keysLeft + " keys to go");
     }
 
     /** @param newest etcd's revision */

@@ -12,7 +12,7 @@ final class Target {
 
     Target(Connection connection) {
         this.connection = connection;
-        this.reads = new Reads(connection);
+        this.reads = new Reads(connection, Pages.CLUSTER_KEYS);
     }
 
     Reads reads() {

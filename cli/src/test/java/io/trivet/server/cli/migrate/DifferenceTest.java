@@ -45,8 +45,9 @@ class DifferenceTest {
                                     ? ours.remove(record.getKey())
                                     : ours.put(record.getKey(), record));
                 }
+                int before = theirs.tailMap(start).size();
                 start = difference.next();
-                assertEquals(start == null ? 0 : theirs.tailMap(start).size(), difference.keysLeft());
+                assertEquals(start == null ? 0 : theirs.tailMap(start).size(), before - difference.keys());
             }
             assertTrue(theirs.equals(ours), "seed " + seed);
         }

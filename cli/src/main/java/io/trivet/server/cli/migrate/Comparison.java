@@ -1,0 +1,117 @@
+package io.trivet.server.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.RangeResponse;
+import io.trivet.server.cli.migrate.Mirror.EndedException;
+import io.trivet.server.migration.RecordLimits;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the cluster's records with those of two members of etcd. Keys that were equal stay so while the cluster follows etcd. So it goes
+ * on where it was, also at a later revision, unless the copy was begun anew.
+ */
+final class Comparison {
+    private final Reads etcd;
+    private final Witness witness;
+    private final Reads cluster;
+    private final Mirror mirror;
+    private final Screen screen;
+
+    /** The first key that is not compared yet; null once all are. */
+    private @Nullable ByteString next = ByteString.EMPTY;
+
+    /** At which the last page was compared. */
+    private long revision;
+
+    private boolean isWitnessed = true;
+    private boolean hasDiffered;
+
+    Comparison(Reads etcd, Witness witness, Reads cluster, Mirror mirror, Screen screen) {
+        this.etcd = etcd;
+        this.witness = witness;
+        this.cluster = cluster;
+        this.mirror = mirror;
+        this.screen = screen;
+    }
+
+    /** Whether the cluster has only followed etcd since the last page. A new copy would have ended its history. */
+    boolean holds() throws CallException, InterruptedException {
+        return mirror.revision() == revision || cluster.has(revision + 1);
+    }
+
+    /** Returns whether all records are equal, with their revisions, versions and leases. The mirror must have caught up. */
+    boolean run(Quiet quiet) throws CallException, EndedException, InterruptedException {
+        if (!holds()) {
+            next = ByteString.EMPTY;
+        }
+        revision = mirror.revision();
+        if (next == null) {
+            return true;
+        }
+        screen.expect(etcd.count(next));
+        try {
+            requireSameRevision();
+            while (next != null) {
+                if (!comparePage(next)) {
+                    return false;
+                }
+                quiet.require();
+            }
+        } catch (CallException e) {
+            witness.close();
+            throw e;
+        }
+        screen.say("all records equal etcd's at revision " + revision + (isWitnessed ? ", on two members" : ""));
+        return true;
+    }
+
+    /** A member that has lost writes may still have all that the other has at its revision. */
+    private void requireSameRevision() throws CallException, InterruptedException {
+        long before = etcd.revision();
+        long member = etcd.member();
+        Reads second = witness.find();
+        if (second != null) {
+            long theirs = second.revision();
+            if (theirs < before || theirs > etcd.revision()) {
+                throw membersDiffer(member, second, "their revision, " + before + " and " + theirs);
+            }
+        }
+    }
+
+    private boolean comparePage(ByteString start) throws CallException, EndedException, InterruptedException {
+        RangeResponse theirs = etcd.page(start, null, revision);
+        long member = etcd.member();
+        Difference page = Difference.read(theirs, cluster, start, revision, mirror.maxKeyBytes());
+        Reads second = witness.find();
+        isWitnessed &= second != null;
+        ByteString end = page.next();
+        if (second != null) {
+            Difference between = Difference.of(theirs, second.page(start, Pages.next(theirs), revision));
+            if (!between.records().isEmpty()) {
+                throw membersDiffer(
+                        member, second, RecordLimits.name(between.records().get(0)) + " at revision " + revision);
+            }
+            end = Difference.earlier(end, between.next());
+        }
+        if (page.records().isEmpty()) {
+            next = end;
+            screen.comparing(page);
+            return true;
+        }
+        String difference = RecordLimits.name(page.records().get(0)) + " differs from etcd's at revision " + revision;
+        if (hasDiffered) {
+            throw CallException.refused(
+                    difference + ", also after a new copy. Do etcd's members differ? Name only one with --from");
+        }
+        hasDiffered = true;
+        next = ByteString.EMPTY;
+        mirror.copyAgain(difference);
+        return false;
+    }
+
+    private static CallException membersDiffer(long member, Reads second, String where) {
+        return CallException.refused("etcd's members " + Long.toHexString(member) + " and "
+                + Long.toHexString(second.member()) + " differ in " + where
+                + ", so one is corrupt; find it with etcdctl endpoint hashkv --cluster, remove it, and run this again");
+    }
+}

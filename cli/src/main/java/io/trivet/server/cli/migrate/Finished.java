@@ -1,0 +1,70 @@
+package io.trivet.server.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.MigrationStatus;
+import io.trivet.etcd.RangeResponse;
+import io.trivet.server.migration.RecordLimits;
+
+/** What a command says that finds the migration finished. Programs may use the cluster by now, so nothing is changed. */
+final class Finished {
+    private final MigrationStatus cluster;
+    private final Screen screen;
+
+    Finished(MigrationStatus cluster, Screen screen) {
+        this.cluster = cluster;
+        this.screen = screen;
+    }
+
+    static boolean is(MigrationStatus cluster) {
+        return !cluster.hasSource() && cluster.getFinishedAt() > 0;
+    }
+
+    /** Whether the cluster is empty again, and etcd has something new for it. */
+    boolean allowsAnother(Reads etcd, long etcdKeys) {
+        return cluster.getKeys() == 0 && etcdKeys > 0 && etcd.newest() > cluster.getFinishedAt();
+    }
+
+    /** etcd is stopped after a migration, so its absence is no failure. */
+    void reportWithoutEtcd(CallException absence) {
+        say();
+        screen.warn("later writes to etcd are not checked, as " + absence.getMessage());
+    }
+
+    /** The cluster does not keep the id of its source. Another etcd has an earlier revision or later records. */
+    void report(Reads etcd) throws CallException, InterruptedException {
+        long newest = etcd.revision();
+        if (newest < cluster.getFinishedAt()) {
+            throw refusal("this etcd is only at revision " + newest + ". Another etcd needs a new cluster");
+        } else if (newest > cluster.getFinishedAt()) {
+            requireNoLaterRecord(etcd);
+            screen.warn("etcd has deleted records since, up to revision " + newest
+                    + ", as it does when leases expire; the cluster has not followed that");
+        }
+        say();
+    }
+
+    private void requireNoLaterRecord(Reads etcd) throws CallException, InterruptedException {
+        for (ByteString start = ByteString.EMPTY; start != null; ) {
+            RangeResponse page = etcd.page(start, null, etcd.newest());
+            for (KeyValue record : page.getKvsList()) {
+                if (record.getModRevision() > cluster.getFinishedAt()) {
+                    throw refusal("the cluster lacks later writes to this etcd: " + RecordLimits.name(record)
+                            + " has changed at revision " + record.getModRevision()
+                            + ". Point its writer at the cluster, and repeat the write there");
+                }
+            }
+            start = Pages.next(page);
+        }
+    }
+
+    private void say() {
+        screen.say("finished already, at revision " + cluster.getFinishedAt()
+                + ": the cluster takes writes, and nothing is changed");
+    }
+
+    private CallException refusal(String why) {
+        return CallException.refused(
+                "a migration into the cluster was finished at revision " + cluster.getFinishedAt() + ", but " + why);
+    }
+}

@@ -1,0 +1,172 @@
+package io.trivet.server.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.RangeResponse;
+import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migration.RecordLimits;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a range page by page, at a bounded cost to the side that serves it.
+ *
+ * <p>etcd loads every value up to a request's limit, even with {@code keys_only}, and tells no size beforehand. So only a small limit
+ * bounds its memory, and a page takes many requests. For each of them etcd also walks its index over the whole range, whatever the
+ * limit. So each request gets a narrow range, which is found with {@code count_only}: that loads no values.
+ */
+final class Pages {
+    /** How many values, or revisions, etcd is made to load at once. */
+    static final int ETCD_KEYS = 32;
+
+    /** Trivet streams a response of any size, and needs no narrow ranges. */
+    static final int CLUSTER_KEYS = 4_096;
+
+    private static final int PAGE_BYTES = 2 << 20;
+    private static final int PAGE_KEYS = 2_000;
+    private static final int NARROW_KEYS = 2_048;
+    private static final int MAX_PREFIX_BYTES = 4_096;
+
+    /** Sends one request. */
+    interface Source {
+        RangeResponse range(RangeRequest.Builder request) throws CallException, InterruptedException;
+    }
+
+    private final Source source;
+    private final int mostKeys;
+
+    /** The limit of the next request. It follows the size of the values. */
+    private int limit;
+
+    /** The keys of the last narrow range shared so many leading bits. The next search begins there. */
+    private int prefixBits;
+
+    /** @param mostKeys the highest limit of a request */
+    Pages(Source source, int mostKeys) {
+        this.source = source;
+        this.mostKeys = mostKeys;
+        this.limit = mostKeys;
+    }
+
+    /** The first key after a page; null after the last page. */
+    static @Nullable ByteString next(RangeResponse page) {
+        return page.getMore() ? page.getKvs(page.getKvsCount() - 1).getKey().concat(Reads.ZERO) : null;
+    }
+
+    /**
+     * The first records of a range, and whether there may be more. A page with an end is longer, so that it covers the other side's.
+     *
+     * @param start empty for the first key of all
+     * @param end null for none
+     * @param revision 0 for the newest
+     */
+    RangeResponse read(ByteString start, @Nullable ByteString end, long revision)
+            throws CallException, InterruptedException {
+        int scale = end == null ? 1 : 2;
+        RangeResponse.Builder page = RangeResponse.newBuilder();
+        ByteString from = start;
+        ByteString to = end;
+        boolean isNarrow = false;
+        for (long bytes = 0; bytes < (long) scale * PAGE_BYTES && page.getKvsCount() < scale * PAGE_KEYS; ) {
+            if (!isNarrow && mostKeys < NARROW_KEYS) {
+                to = narrowEnd(from, end, revision);
+            }
+            RangeResponse part = part(request(from, to, revision), scale * PAGE_BYTES);
+            page.addAllKvs(part.getKvsList());
+            bytes += part.getSerializedSize();
+            isNarrow = part.getMore() && part.getCount() <= NARROW_KEYS;
+            ByteString next = part.getMore() ? next(part) : to;
+            if (next == null || next.equals(end)) {
+                return page.build();
+            }
+            from = next;
+        }
+        return page.setMore(true).build();
+    }
+
+    /** @param end null for none */
+    long count(ByteString start, @Nullable ByteString end, long revision) throws CallException, InterruptedException {
+        return source.range(request(start, end, revision).setCountOnly(true)).getCount();
+    }
+
+    private static RangeRequest.Builder request(ByteString start, @Nullable ByteString end, long revision) {
+        return RangeRequest.newBuilder()
+                .setKey(start.isEmpty() ? Reads.ZERO : start)
+                .setRangeEnd(end == null ? Reads.ZERO : end)
+                .setRevision(revision);
+    }
+
+    private RangeResponse part(RangeRequest.Builder request, long wantedBytes)
+            throws CallException, InterruptedException {
+        while (true) {
+            try {
+                RangeResponse part = source.range(request.setLimit(limit));
+                if (part.getKvsCount() > 0) {
+                    long fitting = wantedBytes * part.getKvsCount() / part.getSerializedSize();
+                    limit = (int) Math.max(1, Math.min(fitting, Math.min(4 * limit, mostKeys)));
+                }
+                return part;
+            } catch (CallException e) {
+                if (e.kind() != Kind.TOO_LARGE) {
+                    throw e;
+                } else if (limit == 1) {
+                    throw tooLarge(source.range(request.setKeysOnly(true)).getKvs(0));
+                }
+                limit = Math.max(1, limit / 8);
+            }
+        }
+    }
+
+    private CallException tooLarge(KeyValue record) throws CallException, InterruptedException {
+        RangeResponse now =
+                source.range(RangeRequest.newBuilder().setKey(record.getKey()).setKeysOnly(true));
+        return now.getKvsList().contains(record)
+                ? CallException.refused(
+                        "the value of " + RecordLimits.name(record) + " is longer than limits.max_value can be")
+                : new CallException(Kind.TOO_LARGE, "etcd no longer has a record that was too large");
+    }
+
+    /**
+     * The end of the keys that share a prefix with the start. The search for the prefix's length gallops, then bisects. If no narrow
+     * range fills a request, it returns the narrowest wide one: its first keys are a better start.
+     */
+    private @Nullable ByteString narrowEnd(ByteString start, @Nullable ByteString end, long revision)
+            throws CallException, InterruptedException {
+        int wide = -1;
+        int narrow = Byte.SIZE * (Math.min(start.size(), MAX_PREFIX_BYTES) + 1);
+        long narrowKeys = 0;
+        int bits = Math.min(prefixBits, narrow - 1);
+        for (long step = 1; narrow - wide > 1; step *= 2) {
+            ByteString to = Difference.earlier(endOfPrefix(start, bits), end);
+            long keys = count(start, to, revision);
+            if (keys > NARROW_KEYS) {
+                wide = bits;
+            } else if (keys > NARROW_KEYS / 4 || to == null || to.equals(end)) {
+                prefixBits = bits;
+                return to;
+            } else {
+                narrow = bits;
+                narrowKeys = keys;
+            }
+            long tried = keys > NARROW_KEYS ? bits + step : bits - step;
+            bits = tried > wide && tried < narrow ? (int) tried : (wide + narrow) / 2;
+        }
+        prefixBits = narrowKeys > mostKeys ? narrow : wide;
+        return Difference.earlier(endOfPrefix(start, prefixBits), end);
+    }
+
+    /** The first key that lacks the leading bits of another and follows it; null if there is none. */
+    private static @Nullable ByteString endOfPrefix(ByteString key, int bits) {
+        byte[] prefix = Arrays.copyOf(key.toByteArray(), (bits + Byte.SIZE - 1) / Byte.SIZE);
+        if (bits % Byte.SIZE != 0) {
+            prefix[prefix.length - 1] |= (byte) (0xFF >> (bits % Byte.SIZE));
+        }
+        for (int last = prefix.length - 1; last >= 0; last--) {
+            if (++prefix[last] != 0) {
+                return ByteString.copyFrom(prefix, 0, last + 1);
+            }
+        }
+        return null;
+    }
+}

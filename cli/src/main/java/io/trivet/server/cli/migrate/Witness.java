@@ -1,0 +1,108 @@
+package io.trivet.server.cli.migrate;
+
+import io.trivet.etcd.Member;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.records.Text;
+import java.net.URI;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** A second member of etcd. Any member may have served a part of the copy, so only two that agree show that it is intact. */
+final class Witness implements AutoCloseable {
+    /** An advertised address may lead nowhere, and programs are down meanwhile. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Peer peer;
+    private final Reads etcd;
+    private final Screen screen;
+    private @Nullable Connection connection;
+    private @Nullable Reads reads;
+    private boolean hasGivenUp;
+
+    Witness(Peer peer, Reads etcd, Screen screen) {
+        this.peer = peer;
+        this.etcd = etcd;
+        this.screen = screen;
+    }
+
+    /** Another member than the one that has sent the last response; null if there is none. It warns if none responds. */
+    @Nullable Reads find() throws CallException, InterruptedException {
+        if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
+            return reads;
+        }
+        close();
+        List<Member> others = etcd.members().stream()
+                .filter(member -> member.getID() != etcd.member() && !member.getIsLearner())
+                .toList();
+        StringJoiner reasons = new StringJoiner("; ", " (", ")").setEmptyValue("");
+        for (URI node : others.isEmpty() ? Set.<URI>of() : addresses(others)) {
+            try {
+                return connect(node);
+            } catch (CallException e) {
+                close();
+                reasons.add(String.valueOf(e.getMessage()).replace("etcd is unavailable: ", ""));
+            }
+        }
+        hasGivenUp = true;
+        if (!others.isEmpty()) {
+            screen.warn("no second member of etcd responds" + Text.line(reasons.toString())
+                    + ", so a corrupt member would go unnoticed; name all members with --from");
+        }
+        return null;
+    }
+
+    /** Those of the command line first. An advertised one must have the same scheme: a password may go to it. */
+    private Set<URI> addresses(List<Member> others) {
+        Set<URI> nodes = new LinkedHashSet<>(peer.nodes());
+        for (Member member : others) {
+            for (String url : member.getClientURLsList()) {
+                URI node = parse(url);
+                if (node != null && node.getScheme().equals(etcd.node().getScheme())) {
+                    nodes.add(node);
+                }
+            }
+        }
+        nodes.remove(etcd.node());
+        return nodes;
+    }
+
+    /** Null for what has no host, such as a Unix socket. */
+    private static @Nullable URI parse(String url) {
+        try {
+            URI node = Endpoints.parse(url);
+            return node.getHost() == null ? null : node;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private Reads connect(URI node) throws CallException, InterruptedException {
+        Connection opened = new Connection(new Peer(peer.name(), List.of(node), peer.tls(), "", peer.login()));
+        connection = opened;
+        Reads other = new Reads(opened, Pages.ETCD_KEYS);
+        opened.setTimeout(PROBE_TIMEOUT);
+        other.revision();
+        opened.setTimeout(Connection.TIMEOUT);
+        if (other.clusterId() != etcd.clusterId()) {
+            throw CallException.refused(node + " belongs to another cluster");
+        } else if (other.member() == etcd.member()) {
+            throw CallException.refused(node + " is the same member");
+        }
+        reads = other;
+        return other;
+    }
+
+    /** The next {@link #find} looks again. */
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+        }
+        connection = null;
+        reads = null;
+    }
+}
