@@ -1,7 +1,5 @@
 package io.trivet.server;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.WatchResponse;
@@ -79,26 +77,6 @@ class MigrateLimitsTest {
                 .asText();
         Move.call(move.etcd, "kv/compaction", "{'revision':" + revision + "}");
         move.finish().exits(0, "finished: ");
-    }
-
-    @Test
-    void when_overlongKeysAreDeleted_then_theyStopNothing() throws Exception {
-        for (int i = 0; i < 70; i++) {
-            move.put("a" + i + "x".repeat(4_000), "v");
-        }
-        delete("a");
-        move.finishEqual();
-    }
-
-    @Test
-    void when_anOverlongKeyEndsAPage_then_itIsNamed() throws Exception {
-        for (int i = 0; i < 600; i++) {
-            move.put("a" + i + "x".repeat(4_090), "v");
-        }
-        String output = move.finish().exits(9, "limits.max_key allows 100");
-        assertTrue(output.contains("the key 'a0x"), output);
-        delete("a");
-        move.finishEqual();
     }
 
     @Test

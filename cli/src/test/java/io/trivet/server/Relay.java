@@ -47,6 +47,7 @@ final class Relay implements AutoCloseable {
     private final Map<String, UnaryOperator<byte[]>> responses = new ConcurrentHashMap<>();
     private final ManagedChannel channel;
     private final Server server;
+    private final int port;
 
     Relay(TestNode node) throws IOException {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.port())
@@ -69,10 +70,11 @@ final class Relay implements AutoCloseable {
                 })
                 .build()
                 .start();
+        port = server.getPort();
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getPort();
+        return "http://127.0.0.1:" + port;
     }
 
     <M extends Message> void onRequest(String method, M type, UnaryOperator<M> change) {
@@ -134,9 +136,7 @@ final class Relay implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!server.isShutdown()) {
-            server.shutdownNow();
-        }
+        server.shutdownNow();
         channel.shutdownNow();
     }
 }

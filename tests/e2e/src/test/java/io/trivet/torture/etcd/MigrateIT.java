@@ -186,6 +186,20 @@ class MigrateIT {
     }
 
     @Test
+    void when_overlongKeysWereDeleted_then_theyStopNothing() throws Exception {
+        fill("long/" + "x".repeat(13_000), 1, 0);
+        etcdctl("del", "--prefix", "long/");
+        etcdctl("put", "k", "v");
+        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("migrate-overlong", 1))) {
+            Tool.project(Clusters.PATIENCE, "bin/trivet", arguments(cluster, "--finish"))
+                    .checked();
+            assertEquals(
+                    Etcd.content(etcd.address()),
+                    Etcd.content(cluster.nodes().get(0).http()));
+        }
+    }
+
+    @Test
     void when_etcdWasReplacedBehindTheCopy_then_theComparisonFindsIt() throws Exception {
         etcdctl("put", "k", "first");
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("migrate-differs", 1))) {
