@@ -31,12 +31,15 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
         ByteString end = Pages.next(theirs);
         return of(
                 theirs,
-                cluster.page(shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), revision));
+                cluster.page(
+                        shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), revision));
     }
 
     /** A bound that divides keys of that length in the same way. */
     private static ByteString shortened(ByteString bound, int maxKeyBytes) {
-        return bound.size() <= maxKeyBytes ? bound : bound.substring(0, maxKeyBytes).concat(Reads.ZERO);
+        return bound.size() <= maxKeyBytes
+                ? bound
+                : bound.substring(0, maxKeyBytes).concat(Reads.ZERO);
     }
 
     /** @param ours has no key behind the end of theirs */
@@ -65,8 +68,8 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
                 records,
                 next,
                 theirs.getKvsList().stream()
-                                .filter(record -> isBefore(record, next))
-                                .count());
+                        .filter(record -> isBefore(record, next))
+                        .count());
     }
 
     /** @param end null for none */

@@ -91,7 +91,8 @@ final class Finish {
             MigrationRequest.Finish.Builder finish = MigrationRequest.Finish.newBuilder()
                     .setRevision(mirror.revision())
                     .setAccounts(stored);
-            Result result = target.step(etcd.clusterId(), MigrationRequest.newBuilder().setFinish(finish))
+            Result result = target.step(
+                            etcd.clusterId(), MigrationRequest.newBuilder().setFinish(finish))
                     .getResult();
             if (result == Result.DONE) {
                 return true;

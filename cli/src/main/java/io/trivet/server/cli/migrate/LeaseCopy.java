@@ -1,20 +1,20 @@
 package io.trivet.server.cli.migrate;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
-import java.util.Map;
-import io.trivet.etcd.LeaseTimeToLiveResponse;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
+import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.server.migration.RecordLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Gives the cluster's leases the time that they have in etcd. No watch tells of leases, so it asks for each. */
 final class LeaseCopy {

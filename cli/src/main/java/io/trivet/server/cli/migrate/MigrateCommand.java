@@ -1,10 +1,10 @@
 package io.trivet.server.cli.migrate;
 
-import io.trivet.etcd.MigrationStatus;
 import com.google.protobuf.ByteString;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import io.trivet.etcd.MigrationRequest;
+import io.trivet.etcd.MigrationStatus;
 import io.trivet.server.cli.migrate.Mirror.EndedException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
@@ -100,7 +100,8 @@ public final class MigrateCommand extends ClusterCommand {
         screen.say("the copy is deleted, and the cluster takes writes");
     }
 
-    private void migrate(Peer from, Target target, Screen screen) throws CallException, ConfigException, InterruptedException {
+    private void migrate(Peer from, Target target, Screen screen)
+            throws CallException, ConfigException, InterruptedException {
         try (Connection connection = new Connection(from)) {
             Reads etcd = new Reads(connection, Pages.ETCD_KEYS);
             if (isFinished(from, etcd, target, screen)) {
@@ -167,7 +168,8 @@ public final class MigrateCommand extends ClusterCommand {
      *
      * @param refusal of the cluster; thrown unless the migration is finished
      */
-    private MigrationStatus statusAsUserOf(Peer from, CallException refusal) throws CallException, ConfigException, InterruptedException {
+    private MigrationStatus statusAsUserOf(Peer from, CallException refusal)
+            throws CallException, ConfigException, InterruptedException {
         Peer cluster = new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), "", from.login());
         if (refusal.kind() == CallException.Kind.NEEDS_TOKEN
                 && from.login() != null

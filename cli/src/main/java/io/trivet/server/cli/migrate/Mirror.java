@@ -1,7 +1,5 @@
 package io.trivet.server.cli.migrate;
 
-import io.trivet.server.http.migration.MigrationCalls;
-import io.trivet.etcd.RangeResponse;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.Event;
@@ -10,7 +8,9 @@ import io.trivet.etcd.MigrationPosition;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse.Result;
 import io.trivet.etcd.MigrationStatus;
+import io.trivet.etcd.RangeResponse;
 import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.http.migration.MigrationCalls;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.storage.Migration;
 import java.time.Duration;
@@ -207,7 +207,8 @@ final class Mirror implements AutoCloseable {
     }
 
     private void begin(long revision) throws CallException, InterruptedException {
-        changes.beginAfter(revision); // before a busy etcd is far ahead; from now on it sends them, whatever it compacts
+        changes.beginAfter(
+                revision); // before a busy etcd is far ahead; from now on it sends them, whatever it compacts
         screen.expect(etcd.count(ByteString.EMPTY));
         hasEmptiedLeases = false;
         boolean isDone =
@@ -315,7 +316,9 @@ final class Mirror implements AutoCloseable {
             }
             reached++;
             boolean isFull = bytes >= STEP_BYTES || reached - from.getRevision() >= STEP_REVISIONS;
-            events = isFull ? List.of() : reached < etcd.newest() ? changes.take(reached + 1) : changes.poll(reached + 1, Duration.ZERO);
+            events = isFull
+                    ? List.of()
+                    : reached < etcd.newest() ? changes.take(reached + 1) : changes.poll(reached + 1, Duration.ZERO);
         }
         requireFit(records);
         if (records.isEmpty()) {
@@ -336,7 +339,8 @@ final class Mirror implements AutoCloseable {
     private static List<Event> fitting(List<Event> events) throws CallException {
         if (events.stream().mapToLong(event -> bytes(event.getKv())).sum() > MAX_REVISION_BYTES) {
             throw new CallException(
-                    Kind.TOO_LARGE, "revision " + events.get(0).getKv().getModRevision() + " is too large for one step");
+                    Kind.TOO_LARGE,
+                    "revision " + events.get(0).getKv().getModRevision() + " is too large for one step");
         }
         return events;
     }

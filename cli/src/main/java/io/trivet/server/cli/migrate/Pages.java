@@ -64,15 +64,16 @@ final class Pages {
     RangeResponse read(ByteString start, @Nullable ByteString end, long revision)
             throws CallException, InterruptedException {
         int scale = end == null ? 1 : 2;
+        long wantedBytes = (long) scale * PAGE_BYTES;
         RangeResponse.Builder page = RangeResponse.newBuilder();
         ByteString from = start;
         ByteString to = end;
         boolean isNarrow = false;
-        for (long bytes = 0; bytes < (long) scale * PAGE_BYTES && page.getKvsCount() < scale * PAGE_KEYS; ) {
+        for (long bytes = 0; bytes < wantedBytes && page.getKvsCount() < scale * PAGE_KEYS; ) {
             if (!isNarrow && mostKeys < NARROW_KEYS) {
                 to = narrowEnd(from, end, revision);
             }
-            RangeResponse part = part(request(from, to, revision), scale * PAGE_BYTES);
+            RangeResponse part = part(request(from, to, revision), wantedBytes);
             page.addAllKvs(part.getKvsList());
             bytes += part.getSerializedSize();
             isNarrow = part.getMore() && part.getCount() <= NARROW_KEYS;

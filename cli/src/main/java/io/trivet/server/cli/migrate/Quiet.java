@@ -32,7 +32,7 @@ final class Quiet implements AutoCloseable {
     private long checked;
 
     /**
-     * When a lease expires if it is left alone, by {@link #millis}.
+     * When a lease expires if it is left alone, by {@link Quiet#millis}.
      *
      * @param term etcd's; a new leader renews all leases
      */

@@ -1,16 +1,10 @@
 package io.trivet.server.cli.migrate;
 
-import java.net.URI;
-import io.trivet.etcd.StatusResponse;
-import io.trivet.etcd.StatusRequest;
-import io.trivet.etcd.MemberListResponse;
-import io.trivet.etcd.MemberListRequest;
-import io.trivet.etcd.Member;
-import io.trivet.etcd.AlarmType;
-import io.trivet.etcd.AlarmResponse;
-import io.trivet.etcd.AlarmRequest;
-import io.trivet.etcd.AlarmMember;
 import com.google.protobuf.ByteString;
+import io.trivet.etcd.AlarmMember;
+import io.trivet.etcd.AlarmRequest;
+import io.trivet.etcd.AlarmResponse;
+import io.trivet.etcd.AlarmType;
 import io.trivet.etcd.AuthRoleListRequest;
 import io.trivet.etcd.AuthRoleListResponse;
 import io.trivet.etcd.AuthUserListRequest;
@@ -21,14 +15,20 @@ import io.trivet.etcd.LeaseLeasesResponse;
 import io.trivet.etcd.LeaseStatus;
 import io.trivet.etcd.LeaseTimeToLiveRequest;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
+import io.trivet.etcd.Member;
+import io.trivet.etcd.MemberListRequest;
+import io.trivet.etcd.MemberListResponse;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.SnapshotRequest;
 import io.trivet.etcd.SnapshotResponse;
+import io.trivet.etcd.StatusRequest;
+import io.trivet.etcd.StatusResponse;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.cli.migrate.CallException.Kind;
+import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,8 @@ final class Reads {
      * @param revision 0 for the newest
      */
     List<KeyValue> get(ByteString key, long revision) throws CallException, InterruptedException {
-        return range(RangeRequest.newBuilder().setKey(key).setRevision(revision)).getKvsList();
+        return range(RangeRequest.newBuilder().setKey(key).setRevision(revision))
+                .getKvsList();
     }
 
     /** How many keys there are from one on. */
@@ -129,14 +130,17 @@ final class Reads {
         }
         clusterId = response.getHeader().getClusterId();
         member = response.getHeader().getMemberId();
-        newest = Math.max(request.getSerializable() ? newest : 0, response.getHeader().getRevision());
+        newest = Math.max(
+                request.getSerializable() ? newest : 0, response.getHeader().getRevision());
         return response;
     }
 
     /** etcd goes on serving reads under this alarm. */
     void requireIntact() throws CallException, InterruptedException {
         AlarmResponse alarms = connection.call(
-                "etcdserverpb.Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance());
+                "etcdserverpb.Maintenance/Alarm",
+                AlarmRequest.getDefaultInstance(),
+                AlarmResponse.getDefaultInstance());
         for (AlarmMember alarm : alarms.getAlarmsList()) {
             if (alarm.getAlarm() == AlarmType.CORRUPT) {
                 throw CallException.refused("etcd has a CORRUPT alarm"

@@ -6,6 +6,7 @@ import io.trivet.server.cli.migrate.CallException.Kind;
 import io.trivet.server.cli.records.Text;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -49,11 +50,10 @@ final class Watch implements AutoCloseable {
             return false;
         }
         first = revision;
-        while (!held.isEmpty() && held.firstKey() < first) {
-            heldBytes -= held.pollFirstEntry().getValue().stream()
-                    .mapToLong(Watch::bytes)
-                    .sum();
-        }
+        Collection<List<Event>> dropped = held.headMap(first).values();
+        heldBytes -=
+                dropped.stream().flatMap(List::stream).mapToLong(Watch::bytes).sum();
+        dropped.clear();
         return true;
     }
 
