@@ -35,10 +35,12 @@ final class ClusterCalls {
 
     private final ClusterService cluster;
     private final AnswerHeaders headers;
+    private final long quotaBytes;
 
-    ClusterCalls(ClusterService cluster, AnswerHeaders headers) {
+    ClusterCalls(ClusterService cluster, AnswerHeaders headers, long quotaBytes) {
         this.cluster = cluster;
         this.headers = headers;
+        this.quotaBytes = quotaBytes;
     }
 
     void addTo(EtcdMethods methods) {
@@ -80,12 +82,14 @@ final class ClusterCalls {
 
     private CompletableFuture<StatusResponse> status(Request request, StatusRequest asked) {
         MemberStatus own = cluster.own();
-        long bytes = cluster.storeBytes();
+        long bytes = Math.max(1, cluster.storeBytes()); // etcdctl 3.6 divides by it
         StatusResponse.Builder answer = StatusResponse.newBuilder()
                 .setHeader(headers.at(own.revision()))
                 .setVersion(VersionCalls.VERSION)
                 .setDbSize(bytes)
                 .setDbSizeInUse(bytes)
+                .setDbSizeQuota(quotaBytes)
+                .setStorageVersion(VersionCalls.CLUSTER_VERSION)
                 .setLeader(id(own.leader()))
                 .setRaftIndex(own.committedIndex())
                 .setRaftTerm(own.term())

@@ -52,7 +52,7 @@ public final class EtcdApi {
         KeyQueue queue = new KeyQueue(services, writes);
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
         new ElectionCalls(queue, services.watches(), headers).addTo(methods, config.limits());
-        new ClusterCalls(cluster, headers).addTo(methods);
+        new ClusterCalls(cluster, headers, config.limits().maxStoreBytes()).addTo(methods);
         new HashCall(services, headers).addTo(methods);
         new SnapshotCall(services, config.http().idleTimeout()).addTo(methods);
         new MigrationCalls(services, config).addTo(methods);

@@ -13,7 +13,8 @@ public final class VersionCalls {
      */
     static final String VERSION = "3.5.24";
 
-    private static final String CLUSTER_VERSION = "3.5.0";
+    /** Of the cluster, and of its storage. */
+    static final String CLUSTER_VERSION = "3.5.0";
 
     private VersionCalls() {}
 

@@ -46,6 +46,13 @@ record KnownDifference(String script, String call, String field, String etcd, St
                     "clients want 3.5.24 or later"),
             new KnownDifference(
                     ANY,
+                    "Status ?|POST /v3/maintenance/status.*",
+                    "(body\\.)?(storageVersion|dbSizeQuota)",
+                    NOTHING,
+                    ANY,
+                    "these fields are of 3.6"),
+            new KnownDifference(
+                    ANY,
                     "Alarm ?|POST /v3/maintenance/alarm.*",
                     "(body\\.)?header.*",
                     NOTHING,
