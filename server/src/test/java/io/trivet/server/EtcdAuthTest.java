@@ -191,6 +191,24 @@ class EtcdAuthTest {
         }
     }
 
+    /** With no key and the end of all keys, a grant allows nothing in etcd 3.4, and fails in 3.5. */
+    @Test
+    void when_aRangeHasNoKey_then_itCannotBeGranted() throws Exception {
+        try (TestNode node = start()) {
+            call(node, "", "auth/role/add", "{'name':'odd'}");
+            for (String range : new String[] {
+                "'range_end':'AA=='",
+                "'range_end':'<b>'",
+                "'key':'<b>','range_end':'<b>'",
+                "'key':'<b>','range_end':'<a>'"
+            }) {
+                String grant = "{'name':'odd','perm':{" + range + "}}";
+                requireError("invalid auth management", node, "", "auth/role/grant", grant);
+            }
+            call(node, "", "auth/role/grant", "{'name':'odd','perm':{'key':'AA==','range_end':'AA=='}}");
+        }
+    }
+
     @Test
     void when_thereIsAnAuditLog_then_itNamesUsersAndRolesAndWhoChangedThem() throws Exception {
         Path log = folder.resolve("audit.log");

@@ -1,5 +1,6 @@
 package io.trivet.server.backup;
 
+import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.migration.EtcdFile;
 import io.trivet.server.migration.EtcdFileException;
@@ -9,33 +10,75 @@ import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
  * A snapshot of etcd, or the file {@code member/snap/db} of a member. Its store has no history.
  *
+ * @param state see {@link RunningEtcd#state}
  * @param hasDigest whether the file has its digest at its end, as a snapshot has
  * @param limits for its current records
  */
 public record EtcdBackup(
-        Path path, long bytes, String digest, boolean hasDigest, EtcdFile.Summary summary, RecordLimits limits)
+        Path path,
+        long bytes,
+        String digest,
+        long state,
+        boolean hasDigest,
+        EtcdFile.Summary summary,
+        StoredAccounts accounts,
+        RecordLimits limits)
         implements Restorable {
 
+    private interface Reading<T> {
+        T of(EtcdFile file) throws IOException, BackupException;
+    }
+
     static EtcdBackup verify(Path path, RecordLimits limits, Progress progress) throws BackupException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            EtcdFile file = new EtcdFile(channel);
-            String digest = file.verify(progress.begin("verified"));
-            return new EtcdBackup(path, channel.size(), digest, file.hasDigest(), file.summary(), limits);
+        try {
+            long state = RunningEtcd.state(path);
+            return read(path, state, file -> {
+                String digest = file.verify(progress.begin("verified"));
+                return new EtcdBackup(
+                        path,
+                        Files.size(path),
+                        digest,
+                        state,
+                        file.hasDigest(),
+                        file.summary(),
+                        file.accounts(),
+                        limits);
+            });
         } catch (IOException e) {
-            throw failed(path, e);
+            throw Kind.NOT_A_BACKUP.failed("cannot read " + path, e);
         }
     }
 
-    private static BackupException failed(Path path, IOException e) {
-        return e instanceof EtcdFileException
-                ? Kind.NOT_A_BACKUP.because("etcd's file " + path + " " + e.getMessage(), e)
-                : Kind.NOT_A_BACKUP.failed("cannot read " + path, e);
+    /** The file of a running member may look corrupt, or intact and lack writes. So that is checked before, and after any outcome. */
+    private static <T> T read(Path path, long state, Reading<T> reading) throws IOException, BackupException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            boolean mayBeCopy = !EtcdFile.hasDigest(channel);
+            RunningEtcd.requireNone(path, state);
+            try {
+                T result = reading.of(new EtcdFile(channel));
+                RunningEtcd.requireNone(path, state);
+                return result;
+            } catch (EtcdFileException e) {
+                RunningEtcd.requireNone(path, state);
+                String advice = mayBeCopy && e.isCorrupt()
+                        ? ". If it was copied while etcd ran, use etcdctl snapshot save instead"
+                        : "";
+                throw Kind.NOT_A_BACKUP.because("etcd's file " + path + " " + e.getMessage() + advice, e);
+            }
+        }
+    }
+
+    @Override
+    public String origin() {
+        return digest + "-import" + EtcdImport.VERSION;
     }
 
     @Override
@@ -59,19 +102,18 @@ public record EtcdBackup(
         return keys + " of etcd at revision " + revision();
     }
 
-    /** A member that still runs changes its file, so the digest is compared again. */
     @Override
-    public void extract(Path directory, LongConsumer progress) throws BackupException {
-        try (FileChannel channel = FileChannel.open(path);
-                Store store = Store.open(directory, clusterId(), StoppedNode.STORE)) {
-            EtcdFile file = new EtcdFile(channel);
-            EtcdImport.run(file, revision(), limits, store, progress);
-            if (!file.verify(read -> {}).equals(digest)) {
-                throw Kind.NOT_A_BACKUP.because(
-                        path + " has changed while it was read; stop that etcd, or use migrate");
-            }
+    public List<String> extract(Path directory, LongConsumer progress) throws BackupException {
+        try (Store store = Store.open(directory, clusterId(), StoppedNode.STORE)) {
+            return read(path, state, file -> {
+                List<String> warnings = EtcdImport.run(file, revision(), limits, store, progress);
+                if (!file.verify(read -> {}).equals(digest)) {
+                    throw Kind.NOT_A_BACKUP.because(path + " has changed while it was read; stop what writes to it");
+                }
+                return warnings;
+            });
         } catch (IOException e) {
-            throw failed(path, e);
+            throw Kind.NOT_A_BACKUP.failed("cannot read " + path, e);
         }
     }
 

@@ -80,7 +80,7 @@ public final class ExtractedBackup implements AutoCloseable {
         try {
             return Files.createTempDirectory(parent, ".trivet-backup-");
         } catch (IOException e) {
-            throw Kind.DISK.failed("cannot make a temporary folder in " + parent, e);
+            throw Kind.DISK.failed("cannot make a temporary directory in " + parent, e);
         }
     }
 

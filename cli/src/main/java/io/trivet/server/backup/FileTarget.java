@@ -25,7 +25,7 @@ public final class FileTarget implements Target {
     private void requireFree() throws BackupException {
         if (Files.isDirectory(file)) {
             throw Kind.IN_THE_WAY.because(
-                    file + " is a folder; name a file, or add --keep N to save one backup after the other there");
+                    file + " is a directory; name a file, or add --keep N to save one backup after the other there");
         } else if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw Kind.IN_THE_WAY.because(file + " is a device, and no file to save a backup as");
         } else if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -34,7 +34,7 @@ public final class FolderTarget implements Target {
      */
     public FolderTarget(Path folder, Clock clock) throws BackupException {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
-            throw Kind.IN_THE_WAY.because(folder + " is no folder, and --keep needs one");
+            throw Kind.IN_THE_WAY.because(folder + " is no directory, and --keep needs one");
         }
         this.folder = folder;
         this.clock = clock;
@@ -46,7 +46,7 @@ public final class FolderTarget implements Target {
                 }
             }
         } catch (IOException e) {
-            throw Kind.DISK.failed("cannot save backups in the folder " + folder, e);
+            throw Kind.DISK.failed("cannot save backups in the directory " + folder, e);
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -61,6 +62,11 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
     /** A SHA-256 in hex, which tells it from every other. */
     String digest();
 
+    /** Equal for two members if, and only if, {@link #extract} makes the same store on both. */
+    default String origin() {
+        return digest();
+    }
+
     long revision();
 
     /** About what its store takes. */
@@ -76,9 +82,10 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
      * Makes its store, which is on disk when this returns.
      *
      * @param directory must not exist; the one above it must
+     * @return warnings of what the store lacks, or may have wrong
      * @throws StoreException when the disk fails
      */
-    void extract(Path directory, LongConsumer progress) throws BackupException;
+    List<String> extract(Path directory, LongConsumer progress) throws BackupException;
 
     /** Whether that store has what the file says. */
     boolean describes(AuditReport store);

@@ -1,5 +1,6 @@
 package io.trivet.server.backup;
 
+import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.NodeConfig;
@@ -8,6 +9,7 @@ import io.trivet.server.folder.DataRemoval;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Origin;
+import io.trivet.server.migration.AccountWarnings;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.server.raft.RaftBootstrap;
 import io.trivet.statemachine.Store;
@@ -21,11 +23,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a node's data folder from a backup, so that all members restored from the same file start as one new cluster.
+ * Fills a node's data directory from a backup, so that all members restored from the same file start as one new cluster.
  *
  * <p>Nothing is changed before the whole file is verified. After that the folder is marked as being restored until
  * everything is on disk; no node starts on it in that state. A restore that was interrupted is done again from the
@@ -57,6 +61,7 @@ public final class Restore {
      * @param again whether the same backup had been restored here before, so that nothing was done
      * @param movedAside where the node that was there is now; null when there was none
      * @param tokens how many tokens work again that worked when the backup was made
+     * @param warnings of what is omitted, or may not work
      */
     public record Result(
             Restorable backup,
@@ -64,7 +69,8 @@ public final class Restore {
             long used,
             int tokens,
             boolean again,
-            @Nullable Path movedAside) {}
+            @Nullable Path movedAside,
+            List<String> warnings) {}
 
     private static final long DEFAULT_BUMP = 1_000_000;
 
@@ -113,20 +119,20 @@ public final class Restore {
      */
     public Result run(Path file, Progress progress) throws BackupException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
-            throw Kind.DATA_FOLDER.because(root + " is a file, and no data folder");
+            throw Kind.DATA_FOLDER.because(root + " is a file, and no data directory");
         }
         requireElsewhere(file);
         Optional<NodeUser> owner = NodeUser.other(root);
         Restorable backup = Restorable.verify(file, RecordLimits.of(config.limits()), progress);
         observer.done(Step.VERIFIED);
-        String origin = Origin.restored(backup.digest(), bump, dropTokens, config.members());
+        String origin = Origin.restored(backup.origin(), bump, dropTokens, config.members());
         long revision = backup.revision() + bump;
         Path aside = DataFolder.finishMoveAside(root);
         long used = 0;
         if (isUsed()) {
             try (DataFolder old = DataFolder.stopped(root)) {
                 if (isRestored(old.identity(), origin)) {
-                    return new Result(backup, revision, 0, 0, true, null);
+                    return new Result(backup, revision, 0, 0, true, null, List.of());
                 } else if (old.identity().state() != State.RESTORING) {
                     requirePermission(old.identity());
                     used = revision(old);
@@ -144,14 +150,25 @@ public final class Restore {
             requireSound(backup, progress);
         }
         observer.done(Step.MOVED_ASIDE);
-        int tokens = fill(backup, origin, progress);
+        List<String> warnings = new ArrayList<>();
+        int tokens = fill(backup, origin, progress, warnings);
+        if (backup instanceof EtcdBackup etcd) {
+            warnings.addAll(warnings(etcd.accounts()));
+        }
         if (owner.isPresent()) {
             give(owner.get());
         }
-        return new Result(backup, revision, used, tokens, false, aside);
+        return new Result(backup, revision, used, tokens, false, aside, warnings);
     }
 
-    /** On the data folder's disk, which has space for the store. */
+    private List<String> warnings(StoredAccounts all) {
+        StoredAccounts kept = dropTokens ? all.toBuilder().clearUsers().build() : all;
+        List<String> warnings = new ArrayList<>(AccountWarnings.of(kept));
+        warnings.addAll(AccountWarnings.lockedOut(kept, config.auth().clientCertificates()));
+        return warnings;
+    }
+
+    /** On the data directory's disk, which has space for the store. */
     private void requireSound(Restorable backup, Progress progress) throws BackupException {
         Verification.requireSound(backup, work(), progress);
     }
@@ -161,7 +178,7 @@ public final class Restore {
         return existing().resolve(".trivet-restore-" + root.getFileName());
     }
 
-    /** The data folder, or else the nearest one above it that exists. */
+    /** The data directory, or else the nearest one above it that exists. */
     private Path existing() {
         Path existing = root;
         while (!Files.exists(existing)) {
@@ -193,7 +210,7 @@ public final class Restore {
         try {
             if (Files.exists(file) && Files.exists(root) && file.toRealPath().startsWith(root.toRealPath())) {
                 throw Kind.IN_THE_WAY.because(
-                        file + " lies in the data folder that it is to be restored to; move it elsewhere first");
+                        file + " lies in the data directory that it is to be restored to; move it elsewhere first");
             }
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot look into " + root, e);
@@ -217,7 +234,7 @@ public final class Restore {
 
     private void requirePermission(NodeIdentity identity) throws BackupException {
         if (!moveAside) {
-            throw Kind.DATA_FOLDER.because("the data folder " + root + " holds " + identity.nodeId() + " of cluster "
+            throw Kind.DATA_FOLDER.because("the data directory " + root + " holds " + identity.nodeId() + " of cluster "
                     + identity.clusterId() + " already; --move-aside keeps it under another name");
         }
     }
@@ -226,7 +243,7 @@ public final class Restore {
     private void requireNewRevisions(long used, long backedUp) throws BackupException {
         if (!isBumpChosen && used >= backedUp + bump) {
             long enough = ((used - backedUp) / DEFAULT_BUMP + 2) * DEFAULT_BUMP;
-            throw Kind.DATA_FOLDER.because("the data folder " + root + " is at revision " + used
+            throw Kind.DATA_FOLDER.because("the data directory " + root + " is at revision " + used
                     + ", and the new cluster would use revisions above " + (backedUp + bump)
                     + " again: give --bump-revision " + enough + ", on all members");
         }
@@ -273,11 +290,12 @@ public final class Restore {
         }
     }
 
-    private int fill(Restorable backup, String origin, Progress progress) throws BackupException {
+    private int fill(Restorable backup, String origin, Progress progress, List<String> warnings)
+            throws BackupException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
             DataRemoval.clear(folder);
-            backup.extract(folder.store(), progress.begin("restored"));
+            warnings.addAll(backup.extract(folder.store(), progress.begin("restored")));
             observer.done(Step.EXTRACTED);
             RestoredStore.rebase(folder.store(), config.clusterId(), bump, StoppedNode.STORE);
             if (dropTokens) {

@@ -5,6 +5,7 @@ import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.StoreException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -55,10 +56,11 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
     }
 
     @Override
-    public void extract(Path directory, LongConsumer progress) throws BackupException {
+    public List<String> extract(Path directory, LongConsumer progress) throws BackupException {
         if (!BackupFile.extract(path, directory, progress).digest().equals(digest())) {
             throw Kind.NOT_A_BACKUP.because(path + " was replaced while it was being restored");
         }
+        return List.of();
     }
 
     @Override

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trivet restore}: fills the data folder of one node from a backup. */
+/** {@code trivet restore}: fills the data directory of one node from a backup. */
 @Command(
         name = "restore",
         description = {
@@ -79,12 +79,14 @@ final class RestoreCommand extends ToolCommand {
                                     + " they know: restore all members again with a larger --bump-revision%n",
                             result.used());
         }
+        result.warnings().forEach(warning -> err().println("warning: " + warning));
+        err().flush();
         print(nodeConfig, result);
     }
 
     private void print(NodeConfig nodeConfig, Restore.Result result) {
         if (result.movedAside() != null) {
-            printf("the data folder that was there is now %s%n", result.movedAside());
+            printf("the data directory that was there is now %s%n", result.movedAside());
         }
         printf(
                 "%s %s in %s: %s; revisions go on above %d%n",
@@ -102,9 +104,7 @@ final class RestoreCommand extends ToolCommand {
                     print("authentication is off in this file; etcdctl auth enable turns it on");
                 }
             }
-            if (!etcd.hasDigest()) {
-                print("the file has no digest, so damage may go unnoticed; it may lack etcd's last writes");
-            }
+            print("the TTL of leases restarts; etcd's history and the keys of its v2 API are not restored");
         } else if (result.tokens() > 0) {
             printf(
                     "its tokens work again, %d of them, also those that were revoked or changed since; --drop-tokens leaves"

@@ -113,7 +113,7 @@ class FolderTargetTest {
         Path file = Files.writeString(temporary.resolve("file"), "precious");
         BackupException refused = assertThrows(BackupException.class, () -> new FolderTarget(file, CLOCK));
         assertEquals(Kind.IN_THE_WAY, refused.kind());
-        assertEquals(file + " is no folder, and --keep needs one", refused.getMessage());
+        assertEquals(file + " is no directory, and --keep needs one", refused.getMessage());
         BackupException below =
                 assertThrows(BackupException.class, () -> new FolderTarget(file.resolve("backups"), CLOCK));
         assertEquals(Kind.DISK, below.kind());

@@ -11,20 +11,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads the buckets of a {@link Bolt} file. It believes no number of the file before it has checked it, and holds one path of pages. One
- * thread. Methods throw {@link EtcdFileException} when the file is cut or damaged.
+ * Reads the buckets of a {@link Bolt} file. Whatever the file says, it holds one value and at most 1 MiB of each page on one path, and visits
+ * no more pages than the file has. One thread. Methods throw {@link EtcdFileException} when the file is cut or corrupt.
  */
 final class BoltReader {
+    /** A longer value is cut to this length, which holds the longest record that a store takes. */
+    static final int MAX_VALUE_BYTES = 17 << 20;
+
     /** bbolt takes that of the machine's memory. */
     private static final int[] PAGE_SIZES = {4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10};
 
     private static final int META_BYTES = Bolt.CHECKSUM_AT + Long.BYTES;
     private static final int MAX_DEPTH = 16;
 
-    /** A leaf has a few values, however long they are. A branch has keys alone. */
-    private static final int MAX_LEAF_BYTES = 128 << 20;
+    /** That of bbolt. */
+    private static final int MAX_KEY_BYTES = 32 << 10;
 
-    private static final int MAX_BRANCH_BYTES = 1 << 20;
+    /** How much is read at once. It holds the elements of any page. */
+    private static final int CHUNK_BYTES = (1 << Short.SIZE) * Bolt.HEADER_BYTES;
 
     private final FileChannel file;
     private final int pageSize;
@@ -49,6 +53,7 @@ final class BoltReader {
         new Walk(Bolt.BUCKET, (key, value) -> {
                     String name = new String(key, StandardCharsets.ISO_8859_1);
                     if (names.contains(name)) {
+                        require(value.limit() <= pageSize, "the bucket " + name + " is longer than a page");
                         buckets.put(name, value);
                     }
                 })
@@ -83,14 +88,15 @@ final class BoltReader {
         }
         throw file.size() < META_BYTES
                 ? new EtcdFileException("is cut short")
-                : EtcdFileException.damaged("both of its first pages are wrong");
+                : EtcdFileException.corrupt("both of its first pages are wrong");
     }
 
     /** What is behind the end of the file is zero. */
     private static ByteBuffer read(FileChannel file, long at, int bytes) throws IOException {
         ByteBuffer buffer = Bolt.buffer(bytes);
         int count = 0;
-        while (buffer.hasRemaining() && count >= 0) {
+        while (buffer.position() < bytes && count >= 0) {
+            buffer.limit(Math.min(bytes, buffer.position() + CHUNK_BYTES)); // the JDK allocates as much again
             count = file.read(buffer, at + buffer.position());
         }
         return buffer.clear();
@@ -110,7 +116,8 @@ final class BoltReader {
         long root = header.getLong(0);
         Walk walk = new Walk(0, visitor);
         if (root == 0) {
-            walk.leaf(slice(header, Bolt.HEADER_BYTES, header.limit() - Bolt.HEADER_BYTES), 0);
+            ByteBuffer inline = slice(header, Bolt.HEADER_BYTES, header.limit() - Bolt.HEADER_BYTES);
+            walk.leaf(new Page(inline, 0, inline.limit()), 0);
         } else {
             walk.page(root, 0);
         }
@@ -123,15 +130,24 @@ final class BoltReader {
 
     private static void require(boolean holds, String problem) throws EtcdFileException {
         if (!holds) {
-            throw EtcdFileException.damaged(problem);
+            throw EtcdFileException.corrupt(problem);
         }
     }
+
+    /**
+     * A page with its further ones.
+     *
+     * @param head its first bytes, with all elements
+     * @param at where it is in the file, unless the head is all of it
+     */
+    private record Page(ByteBuffer head, long at, long bytes) {}
 
     /** Keys must ascend and only a root may be empty, so no page is visited twice. */
     private final class Walk {
         private final int flags;
         private final Visitor visitor;
         private byte[] last = {};
+        private long pagesLeft = pages;
 
         /** @param flags those that each row must have */
         Walk(int flags, Visitor visitor) {
@@ -141,20 +157,19 @@ final class BoltReader {
 
         void page(long id, int depth) throws IOException {
             require(id >= 2 && id < pages && depth < MAX_DEPTH, "its tree leads to a page that cannot be there");
-            ByteBuffer page = BoltReader.read(file, id * pageSize, pageSize);
-            boolean isBranch = page.getShort(8) == Bolt.BRANCH;
-            long further = Integer.toUnsignedLong(page.getInt(12));
-            long bytes = (1 + further) * pageSize;
-            if (page.getLong(0) != id
-                    || id + further >= pages
-                    || bytes > (isBranch ? MAX_BRANCH_BYTES : MAX_LEAF_BYTES)) {
-                throw EtcdFileException.damaged("the head of page " + id + " is wrong");
+            ByteBuffer first = BoltReader.read(file, id * pageSize, pageSize);
+            long further = Integer.toUnsignedLong(first.getInt(12));
+            pagesLeft -= 1 + further;
+            if (first.getLong(0) != id || id + further >= pages || pagesLeft < 0) {
+                throw EtcdFileException.corrupt("the header of page " + id + " is wrong");
             }
-            ByteBuffer whole = further == 0 ? page : BoltReader.read(file, id * pageSize, (int) bytes);
-            if (isBranch) {
-                branch(whole, depth);
+            long bytes = (1 + further) * pageSize;
+            ByteBuffer head =
+                    further == 0 ? first : BoltReader.read(file, id * pageSize, (int) Math.min(bytes, CHUNK_BYTES));
+            if (head.getShort(8) == Bolt.BRANCH) {
+                branch(head, depth);
             } else {
-                leaf(whole, depth);
+                leaf(new Page(head, id * pageSize, bytes), depth);
             }
         }
 
@@ -166,23 +181,47 @@ final class BoltReader {
             }
         }
 
-        void leaf(ByteBuffer page, int depth) throws IOException {
-            int count = count(page);
+        void leaf(Page page, int depth) throws IOException {
+            ByteBuffer head = page.head;
+            int count = count(head);
             require(
-                    page.getShort(8) == Bolt.LEAF && (count > 0 || depth == 0),
+                    head.getShort(8) == Bolt.LEAF && (count > 0 || depth == 0),
                     "its tree leads to a page that is no leaf");
+            requireLengths(page, count);
             for (int i = 1; i <= count; i++) {
                 int element = i * Bolt.HEADER_BYTES;
-                long keyAt = element + Integer.toUnsignedLong(page.getInt(element + 4));
-                ByteBuffer keyBytes = slice(page, keyAt, Integer.toUnsignedLong(page.getInt(element + 8)));
-                byte[] key = new byte[keyBytes.limit()];
-                keyBytes.get(key);
+                long keyAt = element + Integer.toUnsignedLong(head.getInt(element + 4));
+                byte[] key = new byte[head.getInt(element + 8)];
+                part(page, keyAt, key.length).get(key);
                 require(
-                        page.getInt(element) == flags && Arrays.compareUnsigned(last, key) < 0,
+                        head.getInt(element) == flags && Arrays.compareUnsigned(last, key) < 0,
                         "its rows are out of order");
                 last = key;
-                visitor.visit(key, slice(page, keyAt + key.length, Integer.toUnsignedLong(page.getInt(element + 12))));
+                int valueBytes = Math.min(head.getInt(element + 12), MAX_VALUE_BYTES);
+                visitor.visit(key, part(page, keyAt + key.length, valueBytes));
             }
+        }
+
+        /** bbolt writes rows without gaps, and takes no page more than they need. So one wrong length contradicts the others. */
+        private void requireLengths(Page page, int count) throws EtcdFileException {
+            long end = (1L + count) * Bolt.HEADER_BYTES;
+            for (int i = 1; i <= count; i++) {
+                int element = i * Bolt.HEADER_BYTES;
+                long keyAt = element + Integer.toUnsignedLong(page.head.getInt(element + 4));
+                int keyBytes = page.head.getInt(element + 8);
+                int valueBytes = page.head.getInt(element + 12);
+                require(
+                        keyAt == end && keyBytes > 0 && keyBytes <= MAX_KEY_BYTES && valueBytes >= 0,
+                        "the length of a row is wrong");
+                end += (long) keyBytes + valueBytes;
+            }
+            require(end <= page.bytes && end >= page.bytes - pageSize, "the length of a page is wrong");
+        }
+
+        private ByteBuffer part(Page page, long at, int bytes) throws IOException {
+            return at + bytes <= page.head.limit()
+                    ? slice(page.head, at, bytes)
+                    : BoltReader.read(file, page.at + at, bytes);
         }
 
         private int count(ByteBuffer page) throws EtcdFileException {

@@ -26,7 +26,7 @@ import java.util.function.Function;
 
 /** Users, roles and permissions as etcd has them, and as we do. Stateless. */
 public final class EtcdAccounts {
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final int ID_BYTES = 8;
 
     private EtcdAccounts() {}
@@ -38,7 +38,7 @@ public final class EtcdAccounts {
      */
     public static List<AccountChange> changes(StoredAccounts accounts) {
         List<AccountChange> changes = new ArrayList<>();
-        for (StoredRole role : accounts.getRolesList()) {
+        for (StoredRole role : effective(accounts).getRolesList()) {
             List<Permission> allow = role.getPermissionsList().stream()
                     .map(EtcdAccounts::permission)
                     .toList();
@@ -55,6 +55,28 @@ public final class EtcdAccounts {
             changes.add(new AccountChange.Enable(true));
         }
         return changes;
+    }
+
+    /** The same without the permissions that allow nothing. */
+    public static StoredAccounts effective(StoredAccounts accounts) {
+        StoredAccounts.Builder effective = accounts.toBuilder().clearRoles();
+        for (StoredRole role : accounts.getRolesList()) {
+            effective.addRoles(role.toBuilder()
+                    .clearPermissions()
+                    .addAllPermissions(role.getPermissionsList().stream()
+                            .filter(permission -> !allowsNothing(permission))
+                            .toList()));
+        }
+        return effective.build();
+    }
+
+    /**
+     * Whether its range has no key in etcd, for which an empty key comes after all others: {@code server/auth/range_perm_cache.go}. Older
+     * versions grant such a permission, and newer ones keep it.
+     */
+    public static boolean allowsNothing(io.trivet.etcd.Permission message) {
+        return message.getKey().isEmpty()
+                || range(message.getKey(), message.getRangeEnd()).isEmpty();
     }
 
     /** Its hash is that of no secret. */
@@ -76,7 +98,7 @@ public final class EtcdAccounts {
     }
 
     /** The names of the users whose password does not come along. */
-    public static List<String> losingPassword(StoredAccounts accounts) {
+    static List<String> losingPassword(StoredAccounts accounts) {
         return accounts.getUsersList().stream()
                 .filter(user -> !user.getOptions().getNoPassword() && !hasUsablePassword(user))
                 .map(user -> user.getName().toStringUtf8())

@@ -1,8 +1,8 @@
 package io.trivet.server.migration;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
+import io.trivet.etcd.AlarmMember;
+import io.trivet.etcd.AlarmType;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.StoredAccounts;
 import io.trivet.etcd.StoredLease;
@@ -18,15 +18,17 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
  * A snapshot of etcd 3, or the file {@code member/snap/db} of a member: a {@link Bolt} file, and in a snapshot its SHA-256. The buckets are
- * those of {@code server/storage/schema} in etcd. One thread. Methods throw {@link EtcdFileException} when the file is cut or damaged.
+ * those of {@code server/storage/schema} in etcd. One thread. Methods throw {@link EtcdFileException} when the file is cut or corrupt.
  */
 public final class EtcdFile {
     /** By revision: each version of each record since the last compaction. */
@@ -34,6 +36,7 @@ public final class EtcdFile {
 
     static final String LEASES = "lease";
     static final String META = "meta";
+    static final String ALARMS = "alarm";
     static final String AUTH = "auth";
     static final String USERS = "authUsers";
     static final String ROLES = "authRoles";
@@ -41,6 +44,8 @@ public final class EtcdFile {
     static final String ENABLED = "authEnabled";
     static final String COMPACTION_ENDED = "finishedCompactRev";
     static final String COMPACTION_BEGUN = "scheduledCompactRev";
+
+    static final String TOO_MANY_ACCOUNTS = "it has more users, roles or permissions than a cluster may have";
 
     static final int DIGEST_BYTES = 32;
 
@@ -52,6 +57,11 @@ public final class EtcdFile {
 
     private static final int MAX_ACCOUNT_BYTES = 32 << 20;
 
+    /** What a permission, or a user's role, takes in memory beside its bytes. A store counts more. */
+    private static final int FIELD_BYTES = 64;
+
+    private static final int MAX_ALARMS = 100;
+
     private final FileChannel file;
     private final BoltReader bolt;
 
@@ -60,10 +70,17 @@ public final class EtcdFile {
         void visit(T row) throws IOException;
     }
 
+    /**
+     * A record at some revision, or with version 0 its deletion.
+     *
+     * @param valueBytes the length of its value, which the record may lack if it is above {@link RecordLimits#HIGHEST}
+     */
+    record Version(KeyValue record, int valueBytes) {}
+
     /** @param file stays open */
     public EtcdFile(FileChannel file) throws IOException {
         this.file = file;
-        this.bolt = new BoltReader(file, Set.of(RECORDS, LEASES, META, AUTH, USERS, ROLES));
+        this.bolt = new BoltReader(file, Set.of(RECORDS, LEASES, META, ALARMS, AUTH, USERS, ROLES));
         if (!hasDigest() && file.size() % SECTOR_BYTES != 0) {
             throw new EtcdFileException("is cut short, or has bytes behind its end");
         } else if (!bolt.has(RECORDS) || !bolt.has(META)) {
@@ -71,7 +88,7 @@ public final class EtcdFile {
         }
     }
 
-    /** Whether a file with these first 8 KiB is meant to be one; it may be damaged. */
+    /** Whether a file with these first 8 KiB is meant to be one; it may be corrupt. */
     public static boolean isOne(byte[] head) {
         return BoltReader.isOne(head);
     }
@@ -84,8 +101,12 @@ public final class EtcdFile {
                 .array();
     }
 
-    /** Whether it is a snapshot. Without a digest, damage within a value cannot be noticed. */
+    /** Whether it is a snapshot. Without a digest, corruption within a value cannot be noticed. */
     public boolean hasDigest() throws IOException {
+        return hasDigest(file);
+    }
+
+    public static boolean hasDigest(FileChannel file) throws IOException {
         return file.size() % SECTOR_BYTES == DIGEST_BYTES;
     }
 
@@ -110,7 +131,7 @@ public final class EtcdFile {
         }
         byte[] digest = sha.digest();
         if (hasDigest() && !Arrays.equals(digest, in.readNBytes(DIGEST_BYTES))) {
-            throw EtcdFileException.damaged("its SHA-256 is not the one at its end");
+            throw EtcdFileException.corrupt("its SHA-256 is not the one at its end");
         }
         return HexFormat.of().formatHex(digest);
     }
@@ -126,7 +147,8 @@ public final class EtcdFile {
     public Summary summary() throws IOException {
         long compacted = compaction(COMPACTION_ENDED);
         long[] keysAndLeases = {0, 0};
-        long revision = records(record -> {
+        long revision = records(version -> {
+            KeyValue record = version.record();
             if (record.getModRevision() <= compacted) {
                 keysAndLeases[0] += record.getVersion() > 0 ? 1 : 0;
             } else {
@@ -158,17 +180,17 @@ public final class EtcdFile {
     }
 
     /**
-     * Reads all versions of all records, the oldest first. A deletion has version 0.
+     * Reads all versions of all records, the oldest first.
      *
      * @return the revision of the file
      */
-    public long records(Visitor<KeyValue> visitor) throws IOException {
+    long records(Visitor<Version> visitor) throws IOException {
         long[] newest = {Math.max(1, Math.max(compaction(COMPACTION_BEGUN), compaction(COMPACTION_ENDED)))};
         bolt.read(RECORDS, (key, value) -> {
             long revision = revision(ByteBuffer.wrap(key));
             newest[0] = Math.max(newest[0], revision);
             if (value.hasRemaining()) { // a restore with --bump-revision leaves an empty row
-                visitor.visit(record(revision, key.length > REVISION_BYTES, parse(KeyValue.parser(), value)));
+                visitor.visit(checked(revision, key.length > REVISION_BYTES, EtcdRows.version(value)));
             }
         });
         return newest[0];
@@ -178,53 +200,69 @@ public final class EtcdFile {
         boolean hasLength =
                 key.limit() == REVISION_BYTES || (key.limit() == REVISION_BYTES + 1 && key.get(REVISION_BYTES) == 't');
         if (!hasLength || key.get(Long.BYTES) != '_' || key.getLong(0) < 0 || key.getLong(0) > Long.MAX_VALUE / 2) {
-            throw EtcdFileException.damaged("it has a revision that is none");
+            throw EtcdFileException.corrupt("it has a revision that is none");
         }
         return key.getLong(0);
     }
 
-    private static KeyValue record(long revision, boolean isDeletion, KeyValue record) throws EtcdFileException {
+    private static Version checked(long revision, boolean isDeletion, Version version) throws EtcdFileException {
+        KeyValue record = version.record();
         if (record.getKey().isEmpty()
                 || (!isDeletion && (record.getModRevision() != revision || record.getVersion() < 1))) {
-            throw EtcdFileException.damaged("the record of revision " + revision + " is wrong");
+            throw EtcdFileException.corrupt("the record of revision " + revision + " is wrong");
         }
         return isDeletion
-                ? KeyValue.newBuilder()
-                        .setKey(record.getKey())
-                        .setModRevision(revision)
-                        .build()
-                : record;
+                ? new Version(
+                        KeyValue.newBuilder()
+                                .setKey(record.getKey())
+                                .setModRevision(revision)
+                                .build(),
+                        0)
+                : version;
     }
 
     public void leases(Visitor<StoredLease> visitor) throws IOException {
         bolt.read(LEASES, (key, value) -> {
-            StoredLease lease = parse(StoredLease.parser(), value);
+            StoredLease lease = EtcdRows.parse(StoredLease.parser(), value);
             if (key.length != Long.BYTES
                     || ByteBuffer.wrap(key).getLong() != lease.getId()
                     || lease.getTtl() < 0
                     || lease.getTtl() > MigrationStep.CopiedLease.MAX_TTL) {
-                throw EtcdFileException.damaged("a lease is wrong");
+                throw EtcdFileException.corrupt("a lease is wrong");
             }
             visitor.visit(lease);
         });
     }
 
+    /** The IDs of the members for which etcd has raised the alarm CORRUPT. */
+    List<Long> corruptMembers() throws IOException {
+        List<Long> members = new ArrayList<>();
+        bolt.read(ALARMS, (key, value) -> {
+            AlarmMember alarm = EtcdRows.parse(AlarmMember.parser(), ByteBuffer.wrap(key));
+            if (alarm.getAlarm() == AlarmType.CORRUPT && members.size() < MAX_ALARMS) {
+                members.add(alarm.getMemberID());
+            }
+        });
+        return members;
+    }
+
+    /** Roles are read first, as a user cannot be decoded if the name of its role is not UTF-8. */
     public StoredAccounts accounts() throws IOException {
         StoredAccounts.Builder accounts = StoredAccounts.newBuilder();
         long[] bytes = {0};
-        bolt.read(USERS, (name, value) -> {
-            StoredUser user = parse(StoredUser.parser(), value);
-            requireAccount(name, user.getName(), bytes[0] += value.limit());
-            accounts.addUsers(user);
-        });
         bolt.read(ROLES, (name, value) -> {
-            StoredRole role = parse(StoredRole.parser(), value);
-            requireAccount(name, role.getName(), bytes[0] += value.limit());
+            StoredRole role = EtcdRows.parse(StoredRole.parser(), counted(value, bytes));
+            requireName("role", name, role.getName());
             if (role.getPermissionsList().stream()
                     .anyMatch(one -> one.getPermType() == io.trivet.etcd.Permission.Type.UNRECOGNIZED)) {
-                throw EtcdFileException.damaged("a role has a permission of an unknown type");
+                throw EtcdFileException.corrupt("a role has a permission of an unknown type");
             }
             accounts.addRoles(role);
+        });
+        bolt.read(USERS, (name, value) -> {
+            StoredUser user = EtcdRows.parse(StoredUser.parser(), counted(value, bytes));
+            requireName("user", name, user.getName());
+            accounts.addUsers(user);
         });
         bolt.read(AUTH, (key, value) -> {
             if (new String(key, StandardCharsets.ISO_8859_1).equals(ENABLED)) {
@@ -234,19 +272,22 @@ public final class EtcdFile {
         return accounts.build();
     }
 
-    private static void requireAccount(byte[] key, ByteString name, long bytesSoFar) throws EtcdFileException {
-        if (!Arrays.equals(key, name.toByteArray())) {
-            throw EtcdFileException.damaged("a user or a role is wrong");
-        } else if (bytesSoFar > MAX_ACCOUNT_BYTES) {
-            throw new EtcdFileException("has more than 32 MiB of users and roles");
+    /** Adds the row of a user or a role to a sum, and returns a copy, which does not keep its page in memory. */
+    private static ByteBuffer counted(ByteBuffer row, long[] bytes) throws EtcdFileException {
+        bytes[0] += EtcdRows.isCut(row) ? Integer.MAX_VALUE : row.limit() + (long) FIELD_BYTES * EtcdRows.fields(row);
+        if (bytes[0] > MAX_ACCOUNT_BYTES) {
+            throw EtcdFileException.unusable(TOO_MANY_ACCOUNTS);
         }
+        return Bolt.buffer(row.limit()).put(row).flip();
     }
 
-    private static <T> T parse(Parser<T> parser, ByteBuffer value) throws EtcdFileException {
-        try {
-            return parser.parseFrom(value.duplicate());
-        } catch (InvalidProtocolBufferException e) {
-            throw EtcdFileException.damaged("a row cannot be decoded");
+    /** Two names that are not UTF-8 would become one, with the password or the permissions of either. */
+    private static void requireName(String kind, byte[] key, ByteString name) throws EtcdFileException {
+        if (!ByteString.copyFrom(key).equals(name)) {
+            throw EtcdFileException.corrupt("a " + kind + " is wrong");
+        } else if (!name.isValidUtf8()) {
+            throw EtcdFileException.unusable(
+                    "the name of the " + kind + " " + RecordLimits.quoted(name) + " is not UTF-8; delete it in etcd");
         }
     }
 }

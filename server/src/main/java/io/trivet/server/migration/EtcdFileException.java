@@ -2,13 +2,29 @@ package io.trivet.server.migration;
 
 import java.io.IOException;
 
-/** A file of etcd is cut or damaged, or has what no store takes. The message continues a sentence that begins with its name. */
+/** A file of etcd is cut or corrupt, or has what no store takes. The message continues a sentence that begins with its name. */
 public final class EtcdFileException extends IOException {
+    private final boolean isCorrupt;
+
     EtcdFileException(String message) {
-        super(message);
+        this(message, false);
     }
 
-    static EtcdFileException damaged(String how) {
-        return new EtcdFileException("is damaged: " + how);
+    private EtcdFileException(String message, boolean isCorrupt) {
+        super(message);
+        this.isCorrupt = isCorrupt;
+    }
+
+    static EtcdFileException corrupt(String how) {
+        return new EtcdFileException("is corrupt: " + how, true);
+    }
+
+    /** For an intact file. */
+    static EtcdFileException unusable(String why) {
+        return new EtcdFileException("cannot be used: " + why);
+    }
+
+    public boolean isCorrupt() {
+        return isCorrupt;
     }
 }

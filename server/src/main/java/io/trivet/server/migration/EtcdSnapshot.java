@@ -56,7 +56,7 @@ public final class EtcdSnapshot {
 
     /** A restore of etcd makes the members. */
     private void buckets(BoltWriter file) throws IOException {
-        file.bucket("alarm", none -> {});
+        file.bucket(EtcdFile.ALARMS, none -> {});
         file.bucket(EtcdFile.AUTH, bucket -> {
             bucket.put(name(EtcdFile.ENABLED), new byte[] {(byte) (accounts.getEnabled() ? 1 : 0)});
             bucket.put(name("authRevision"), number(accountsRevision));

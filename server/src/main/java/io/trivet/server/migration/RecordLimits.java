@@ -1,5 +1,6 @@
 package io.trivet.server.migration;
 
+import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
 import io.trivet.server.auth.KeyText;
 import io.trivet.server.config.NodeConfig;
@@ -17,8 +18,12 @@ public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
 
     /** Why a record cannot come, as a sentence with its key; null if it can. */
     public @Nullable String refusal(KeyValue record) {
+        return refusal(record, record.getValue().size());
+    }
+
+    /** @param value the length of its value, which the record may lack */
+    @Nullable String refusal(KeyValue record, int value) {
         int key = record.getKey().size();
-        int value = record.getValue().size();
         if (record.getVersion() == 0) {
             return null;
         } else if (key > maxKeyBytes) {
@@ -35,9 +40,19 @@ public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
         return null;
     }
 
-    /** Names a record in a message; characters that would act on a terminal are left out. */
+    /** Names a record in a message. */
     public static String name(KeyValue record) {
-        return "the key " + KeyText.quoted(record.getKey().toByteArray()).replaceAll("\\p{C}", "?");
+        return "the key " + quoted(record.getKey());
+    }
+
+    /** The beginning of a key or a name, without the characters that would act on a terminal. */
+    static String quoted(ByteString text) {
+        ByteString beginning = text.substring(0, Math.min(text.size(), HIGHEST.maxKeyBytes));
+        return printable(KeyText.quoted(beginning.toByteArray()));
+    }
+
+    static String printable(String text) {
+        return text.replaceAll("\\p{C}", "?");
     }
 
     /**

@@ -204,7 +204,7 @@ class EtcdFileTest {
             }
         }
         assertEquals(
-                "is damaged: its tree leads to a page that cannot be there",
+                "is corrupt: its tree leads to a page that cannot be there",
                 assertThrows(EtcdFileException.class, () -> read(file.array())).getMessage());
     }
 

@@ -209,7 +209,7 @@ final class BackupReader implements AutoCloseable {
     }
 
     private StoreException damaged(String how) {
-        return new StoreException("the backup " + file + " is damaged: " + how);
+        return new StoreException("the backup " + file + " is corrupt: " + how);
     }
 
     private StoreException unreadable(IOException e) {

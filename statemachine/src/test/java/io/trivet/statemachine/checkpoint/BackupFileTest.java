@@ -192,7 +192,7 @@ class BackupFileTest {
     void when_bytesFollow_then_fileIsRefused() throws IOException {
         Files.write(file, Arrays.copyOf(good, good.length + 1));
         String problem = requireRefused("a byte more");
-        assertTrue(problem.endsWith("is damaged: 1 bytes follow its end"), problem);
+        assertTrue(problem.endsWith("is corrupt: 1 bytes follow its end"), problem);
         byte[] twice = Arrays.copyOf(good, 2 * good.length);
         System.arraycopy(good, 0, twice, good.length, good.length);
         Files.write(file, twice);

@@ -3,11 +3,11 @@ package io.trivet.server.cli.migrate;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.SnapshotResponse;
 import io.trivet.etcd.StoredAccounts;
-import io.trivet.etcd.StoredUser;
 import io.trivet.server.cli.migrate.CallException.Kind;
-import io.trivet.server.cli.records.Text;
+import io.trivet.server.migration.AccountWarnings;
 import io.trivet.server.migration.EtcdAccounts;
 import io.trivet.server.migration.EtcdFile;
+import io.trivet.server.migration.EtcdFileException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -62,18 +62,18 @@ final class AccountCopy {
             accounts = check(cluster)
                     ? fromSnapshot(etcd, Objects.requireNonNull(temporary))
                     : StoredAccounts.getDefaultInstance();
+        } catch (EtcdFileException e) {
+            throw refused("etcd's snapshot " + e.getMessage());
         } catch (IOException e) {
             throw refused("cannot read the users and roles from a snapshot of etcd in " + temporary + ": "
                     + Disk.reason(e) + "; name another directory with --tmp");
         }
-        for (StoredUser user : accounts.getUsersList()) {
-            if (accounts.getEnabled() && user.getOptions().getNoPassword() && !cluster.getUsesCertificates()) {
-                throw refused("etcd's user " + Text.line(user.getName().toStringUtf8())
-                        + " has only a certificate; set auth.client_certificates on all nodes");
-            }
+        List<String> lockedOut = AccountWarnings.lockedOut(accounts, cluster.getUsesCertificates());
+        if (!lockedOut.isEmpty()) {
+            throw refused(lockedOut.get(0));
         }
         waitingTokens = cluster.getWaitingTokens();
-        return accounts;
+        return EtcdAccounts.effective(accounts); // a node of 0.6.0 would widen what it omits
     }
 
     private static CallException refused(String why) {
@@ -102,19 +102,14 @@ final class AccountCopy {
 
     /** Says what has come along, and what has not. */
     void report(Screen screen) {
-        List<String> losing = EtcdAccounts.losingPassword(accounts);
         if (temporary == null) {
-            screen.say("users and roles do not come along, as --skip-users is given");
+            screen.say(
+                    "users and roles do not come along, as --skip-users is given; unless tokens are on, every client may do everything");
         } else if (accounts.getUsersCount() + accounts.getRolesCount() > 0) {
             screen.say("users: " + accounts.getUsersCount() + ", roles: " + accounts.getRolesCount()
                     + (accounts.getEnabled() ? "; authentication is on, as in etcd" : ""));
         }
-        if (accounts.getEnabled()) {
-            screen.say("trivet and its backups need a token now: see docs/move-from-etcd.md");
-        }
-        if (!losing.isEmpty()) {
-            screen.say("users whose password does not come along: " + Text.line(String.join(", ", losing)));
-        }
+        AccountWarnings.of(accounts).forEach(screen::warn);
         if (accounts.getEnabled() && waitingTokens > 0) {
             screen.warn("the cluster's own tokens count from now on, " + waitingTokens
                     + " of them; GET /v1/auth/tokens lists them");

@@ -128,6 +128,8 @@ final class RoleCalls {
     private static AccountChange granted(Accounts all, AuthRoleGrantPermissionRequest asked) {
         if (!asked.hasPerm() || asked.getPerm().getPermType() == io.trivet.etcd.Permission.Type.UNRECOGNIZED) {
             throw EtcdErrors.NO_PERMISSION.exception();
+        } else if (EtcdAccounts.allowsNothing(asked.getPerm())) {
+            throw EtcdErrors.INVALID_MANAGEMENT.exception();
         }
         Permission granted = EtcdAccounts.permission(asked.getPerm());
         List<Permission> allow = without(keys(granted), role(all, asked.getName()));
