@@ -1,31 +1,5 @@
-# shellcheck shell=bash
-# How bin/trivet runs a JVM that holds a lock: beside this shell, which can do two things that a JVM cannot. It passes on SIGQUIT,
-# and it ends what the lock was for when the JVM is killed.
-
-# Runs a JVM with these arguments, passes on the signals that come, and ends with its exit code.
-run_beside() {
-  local job=$$-$RANDOM$RANDOM java=$1 jvm code signal signalled=yes
-  shift
-  # Without job control, what runs in the background ignores Ctrl-C and Ctrl-\ unless it has had a trap for them.
-  (
-    trap : INT QUIT
-    exec "$java" "-Dtrivet.job=$job" "$@"
-  ) <&0 &
-  jvm=$!
-  for signal in HUP INT TERM USR1 USR2 ALRM WINCH; do
-    # shellcheck disable=SC2064  # this signal and this process
-    trap "signalled=yes; kill -s $signal $jvm || true" "$signal"
-  done
-  # shellcheck disable=SC2064
-  trap "signalled=yes; kill -s VTALRM $jvm || true" QUIT
-  while [ -n "$signalled" ]; do # which ends wait, but not the JVM
-    signalled= code=0
-    wait "$jvm" || code=$?
-  done 2> /dev/null
-  end_job "TRIVET_JOB=$job"
-  [ "$code" -ne $((128 + 26)) ] || code=$((128 + 3)) # SIGVTALRM has ended it in place of SIGQUIT, before it had the lock
-  exit "$code"
-}
+# shellcheck shell=bash disable=SC2154  # name
+# How bin/trivet ends what a lock was for when the JVM that holds the lock is killed.
 
 # Ends what has this in its environment, and is of this session. There is nothing when the JVM has come to its end.
 end_job() {
@@ -42,7 +16,7 @@ end_job() {
 }
 
 processes_with() {
-  local file session
+  local process session
   session=$(session_of $$)
   { grep -lsF -- "$1" /proc/[0-9]*/environ || true; } | while IFS=/ read -r _ _ process _; do
     if [ "$(session_of "$process")" = "$session" ]; then echo "$process"; fi

@@ -116,7 +116,7 @@ class RecordCommandTest {
     }
 
     @Test
-    void when_nobodyReadsTheAnswer_then_theCodeStillHasIt() {
+    void when_theAnswerIsNotRead_then_theCodeIsNot0() {
         OutputStream closed = new OutputStream() {
             @Override
             public void write(int character) throws IOException {
@@ -128,7 +128,7 @@ class RecordCommandTest {
         String no = "{\"compare\":[{\"key\":\"pipe/none\",\"exists\":true}]}";
         String endpoint = node.uri("").toString();
         assertEquals(1, Main.run(terminal, err, err, "txn", "--endpoint", endpoint, no));
-        assertEquals(0, Main.run(terminal, err, err, "txn", "--endpoint", endpoint, "{}"));
+        assertEquals(6, Main.run(terminal, err, err, "txn", "--endpoint", endpoint, "{}"));
     }
 
     @Test

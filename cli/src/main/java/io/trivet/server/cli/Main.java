@@ -1,6 +1,10 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.cli.migrate.MigrateCommand;
+import io.trivet.server.cli.options.HelpRequest;
+import io.trivet.server.cli.process.Decoding;
+import io.trivet.server.cli.process.Launcher;
+import io.trivet.server.cli.process.StandardOutput;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.systemd.Journal;
@@ -8,12 +12,18 @@ import io.trivet.server.cli.takeover.TakeoverCommand;
 import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.statemachine.disk.OsError;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** The command line: {@code bin/trivet}. */
@@ -46,7 +56,7 @@ import picocli.CommandLine.Model.CommandSpec;
             "  3  out of memory",
             "  4  the data directory cannot be used",
             "  5  cannot listen on an address",
-            "  6  the storage or the log failed",
+            "  6  the storage or the log failed, or the output cannot be written",
             "  7  the node was removed from the cluster",
             "  8  a backup or import file is corrupt, or has a newer or unknown format",
             "  9  no node responded, there is no leader, or the request was rejected",
@@ -58,11 +68,21 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class Main extends CommandGroup {
     private Main() {}
 
-    public static void main(String[] arguments) {
-        System.exit(run(
-                new PrintWriter(System.out, true, Charset.defaultCharset()),
+    public static void main(String[] arguments) throws IOException {
+        Launcher.exitWithScript();
+        if (arguments.length > 0 && arguments[0].equals("server")) { // an operator's logback.xml may log there
+            System.setOut(new PrintStream(new FileOutputStream(Launcher.output()), true, Charset.defaultCharset()));
+        }
+        Terminal terminal = Terminal.ofProcess();
+        int code = run(
+                terminal,
+                new PrintWriter(terminal.out(), true, Charset.defaultCharset()),
                 new PrintWriter(System.err, true, Charset.defaultCharset()),
-                arguments));
+                arguments);
+        if (code == ExitCode.NEGATIVE.code()) {
+            Launcher.confirmExitCode();
+        }
+        System.exit(code);
     }
 
     /**
@@ -86,7 +106,32 @@ public final class Main extends CommandGroup {
             return Failures.exitCode(failure).code();
         });
         commandLine.setParameterExceptionHandler((mistake, given) -> explain(mistake));
-        return commandLine.setOut(out).setErr(err).execute(arguments);
+        commandLine.setExecutionStrategy(parsed -> {
+            HelpRequest.check(parsed);
+            Decoding.check(parsed);
+            return new CommandLine.RunLast().execute(parsed);
+        });
+        commandLine.setPosixClusteredShortOptionsAllowed(false); // or the key -hosts would begin with -h
+        commandLine.registerConverter(Path.class, Decoding::path);
+        if (!terminal.isInteractive()) { // picocli would look at descriptor 1
+            commandLine.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF));
+        }
+        int code = commandLine.setOut(out).setErr(err).execute(arguments);
+        return out.checkError() && code == ExitCode.OK.code() ? explainLostOutput(terminal, err) : code;
+    }
+
+    /** A PrintWriter hides the cause, which the stream below it repeats. A reader such as head closes its pipe on purpose. */
+    private static int explainLostOutput(Terminal terminal, PrintWriter err) {
+        try {
+            terminal.out().flush();
+            err.println("trivet: " + StandardOutput.UNWRITABLE);
+        } catch (IOException e) {
+            if (!OsError.BROKEN_PIPE.caused(e)) {
+                err.println("trivet: " + e.getMessage());
+            }
+        }
+        err.flush();
+        return ExitCode.STORAGE.code();
     }
 
     /** All commands; or the one that is named: to learn of all others takes longer than to run most of them. */

@@ -15,10 +15,10 @@ import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.process.Launcher;
 import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
-import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ final class SaveCommand extends ClusterCommand {
         Main.logOnlyWarnings();
         checkOptions();
         if (file.toString().equals(STANDARD_OUTPUT)) {
-            StreamTarget pipe = new StreamTarget(new FileOutputStream(FileDescriptor.out));
+            StreamTarget pipe = new StreamTarget(new FileOutputStream(Launcher.output()));
             fromFirstNode(
                     node -> {
                         pipe.save(node);
@@ -112,7 +112,7 @@ final class SaveCommand extends ClusterCommand {
             return;
         }
         if (keep != null && Files.notExists(file)) {
-            warn("there is no folder " + file + " yet, and it is made; is the disk for backups mounted?");
+            warn("there is no directory " + file + " yet, and it is made; is the disk for backups mounted?");
         }
         Target target = keep == null ? new FileTarget(file, force) : new FolderTarget(file, Clock.systemUTC());
         Saved saved =

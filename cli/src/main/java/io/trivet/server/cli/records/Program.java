@@ -1,5 +1,6 @@
 package io.trivet.server.cli.records;
 
+import io.trivet.server.cli.process.Launcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -45,7 +46,7 @@ final class Program implements AutoCloseable {
      * @throws IOException when it cannot be started
      */
     static Program start(List<String> command, Map<String, String> environment) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(withoutBlockedSignals(command)).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(withoutBlockedSignals(command)).inheritIO().redirectOutput(Launcher.outputForChild());
         restore(builder.environment());
         builder.environment().putAll(environment);
         String mark = StartedProcesses.mark(builder.environment());

@@ -68,9 +68,11 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
             return fail(ExitCode.OUTCOME_UNKNOWN, ClientFailure.sentence(e));
         } catch (TrivetException e) {
             return fail(ExitCode.CLUSTER, ClientFailure.sentence(e));
-        } catch (IOException e) { // a program that reads from the pipe may have seen enough, such as head
-            boolean isPipe = OsError.BROKEN_PIPE.caused(e);
-            return isPipe ? number(code) : fail(ExitCode.STORAGE, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            if (!OsError.BROKEN_PIPE.caused(e)) {
+                return fail(ExitCode.STORAGE, String.valueOf(e.getMessage()));
+            }
+            return code == ExitCode.OK ? ExitCode.STORAGE.code() : number(code); // no message: head does that on purpose
         } catch (Exception | Error e) {
             return fail(ExitCode.UNFORESEEN, e.toString());
         }
@@ -94,9 +96,13 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
     }
 
     /** What an argument stands for: itself, or standard input for -, or a file for @FILE. */
-    final byte[] input(String argument) throws IOException {
+    final byte[] input(String argument) {
         if (argument.equals("-")) {
-            return read(terminal.in(), "standard input");
+            try {
+                return read(terminal.in(), "standard input");
+            } catch (IOException e) {
+                throw misuse("cannot read standard input: " + Disk.reason(e));
+            }
         } else if (argument.startsWith("@")) {
             Path file = Path.of(argument.substring(1));
             try (InputStream in = Files.newInputStream(file)) {

@@ -1,9 +1,8 @@
 package io.trivet.server.cli.records;
 
 import io.trivet.client.Keys;
+import io.trivet.server.cli.process.StandardOutput;
 import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +21,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
     public static Terminal ofProcess() {
         return new Terminal(
                 System.in,
-                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)),
+                new BufferedOutputStream(new StandardOutput()),
                 Boolean.getBoolean("trivet.terminal"));
     }
 

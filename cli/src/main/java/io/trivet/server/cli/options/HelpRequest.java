@@ -1,0 +1,35 @@
+package io.trivet.server.cli.options;
+
+import java.util.List;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * Tells a request for help or the version from a key or value that looks like one. Picocli ignores the rest of such a command line, and
+ * exits with 0.
+ */
+public final class HelpRequest {
+    private static final List<String> FLAGS = List.of("-h", "--help", "-V", "--version");
+
+    private HelpRequest() {}
+
+    /** Refuses such a request unless it is one exact flag, beside nothing but commands and their options. */
+    public static void check(ParseResult parsed) {
+        boolean isRequested = false;
+        for (ParseResult level = parsed; level != null; level = level.subcommand()) {
+            isRequested |= level.isUsageHelpRequested() || level.isVersionHelpRequested();
+            if (!level.unmatched().isEmpty()) {
+                throw new UnmatchedArgumentException(level.commandSpec().commandLine(), level.unmatched());
+            } else if (isRequested && (!level.matchedPositionals().isEmpty() || flags(parsed) != 1)) {
+                throw new ParameterException(
+                        level.commandSpec().commandLine(),
+                        "--help and --version take no arguments; put -- before an argument that starts with a dash");
+            }
+        }
+    }
+
+    private static long flags(ParseResult parsed) {
+        return parsed.expandedArgs().stream().filter(FLAGS::contains).count();
+    }
+}

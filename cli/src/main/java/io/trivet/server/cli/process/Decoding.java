@@ -1,0 +1,94 @@
+package io.trivet.server.cli.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Refuses text that the JVM has changed. It decodes arguments, variables and file names in the locale's charset, and puts U+FFFD in
+ * place of invalid bytes: a command would use another key, value or file.
+ */
+public final class Decoding {
+    private static final char REPLACEMENT = '\uFFFD';
+
+    /** The variables that commands read, by the option that overrides them. */
+    private static final Map<String, List<String>> VARIABLES = Map.of(
+            "--endpoint", List.of("TRIVET_ENDPOINT"),
+            "--ca", List.of("TRIVET_CA"),
+            "--cert", List.of("TRIVET_CERT"),
+            "--key", List.of("TRIVET_KEY"),
+            "--token-file", List.of("TRIVET_TOKEN_FILE"),
+            "--editor", List.of("VISUAL", "EDITOR"),
+            "--tmp", List.of("TMPDIR"),
+            "--from-user", List.of("ETCDCTL_USER"),
+            "--from-password-file", List.of("ETCDCTL_PASSWORD"));
+
+    private Decoding() {}
+
+    /** Checks the arguments, also those from an {@code @FILE}, and the variables of the command that they name. */
+    public static void check(ParseResult parsed) {
+        List<CommandLine> commands = parsed.asCommandLineList();
+        CommandLine command = commands.get(commands.size() - 1);
+        List<String> arguments = parsed.expandedArgs();
+        for (int i = 0; i < arguments.size(); i++) {
+            if (isChanged(arguments.get(i), "cmdline")) { // not quoted, as it may be a secret
+                String cure = command.getCommandName().equals("put") ? "; pass a binary value as - or @FILE" : "";
+                throw new ParameterException(command, invalid("argument " + (i + 1)) + cure);
+            }
+        }
+        for (Map.Entry<String, List<String>> option : VARIABLES.entrySet()) {
+            for (String variable : option.getValue()) {
+                if (isChanged(variable + "=" + System.getenv(variable), "environ")
+                        && command.getCommandSpec().optionsMap().containsKey(option.getKey())
+                        && !command.getParseResult().hasMatchedOption(option.getKey())) {
+                    throw new ParameterException(command, invalid("the variable " + variable));
+                }
+            }
+        }
+    }
+
+    /** A file on the command line. Java resolves it against the name that it has decoded for the working directory. */
+    public static Path path(String name) {
+        String directory = System.getProperty("user.dir");
+        if (!name.startsWith("/") && directory.indexOf(REPLACEMENT) >= 0 && !new File(directory).isDirectory()) {
+            throw new TypeConversionException(invalid("the name of the working directory"));
+        }
+        return Path.of(name);
+    }
+
+    private static String invalid(String what) {
+        return what + " is not valid " + charset() + ", the charset of the locale; convert it, or set LC_ALL";
+    }
+
+    private static Charset charset() {
+        return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+    }
+
+    /** U+FFFD may also be meant. Only Linux shows the original bytes, in this file of the process. */
+    private static boolean isChanged(String text, String file) {
+        if (text.indexOf(REPLACEMENT) < 0) {
+            return false;
+        }
+        try {
+            String all = Files.readString(Path.of("/proc/self", file), StandardCharsets.ISO_8859_1);
+            List<byte[]> originals = Arrays.stream(all.split("\0", -1))
+                    .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+                    .filter(bytes -> new String(bytes, charset()).equals(text))
+                    .toList();
+            return originals.isEmpty()
+                    || !originals.stream().allMatch(bytes -> Arrays.equals(bytes, text.getBytes(charset())));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+}

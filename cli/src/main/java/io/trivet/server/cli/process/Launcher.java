@@ -1,0 +1,114 @@
+package io.trivet.server.cli.process;
+
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Optional;
+
+/**
+ * This process's side of {@code bin/jvm.sh}. A JVM that was started in another way has none of its properties, and runs as usual.
+ *
+ * <p>Java has no API for an inherited descriptor, so the script opens two packages for reflection. Opening {@code /dev/fd/N} is no
+ * substitute: Linux refuses that for sockets and for another user's pipes, and gives a file a position of its own.
+ */
+public final class Launcher {
+    /** The number of the descriptor that is the user's standard output. Descriptor 1 is for what the JVM prints. */
+    private static final String OUTPUT = "trivet.output";
+
+    /** The number of a pipe with one byte. */
+    private static final String RECEIPT = "trivet.receipt";
+
+    /** The script's process, if it waits for this one and this one is not to outlive it. */
+    private static final String PID = "trivet.launcher";
+
+    private static final long PAUSE_MILLIS = 100;
+    private static final int KILLED = 137;
+
+    private Launcher() {}
+
+    /** The user's standard output. */
+    public static FileDescriptor output() {
+        Integer number = Integer.getInteger(OUTPUT);
+        return number == null ? FileDescriptor.out : numbered(new FileDescriptor(), number);
+    }
+
+    /** Gives the user's standard output to one process, as {@link ProcessBuilder#startPipeline} gives it a pipe. */
+    public static Redirect outputForChild() {
+        Integer number = Integer.getInteger(OUTPUT);
+        if (number == null) {
+            return Redirect.INHERIT;
+        }
+        try {
+            Class<? extends Redirect> type =
+                    Class.forName("java.lang.ProcessBuilder$RedirectPipeImpl").asSubclass(Redirect.class);
+            Constructor<? extends Redirect> constructor = type.getDeclaredConstructor();
+            constructor.setAccessible(true);
+            Method descriptor = type.getDeclaredMethod("getFd");
+            descriptor.setAccessible(true);
+            Redirect redirect = constructor.newInstance();
+            numbered((FileDescriptor) descriptor.invoke(redirect), number);
+            return redirect;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this Java cannot pass a descriptor to a process", e);
+        }
+    }
+
+    private static FileDescriptor numbered(FileDescriptor descriptor, int number) {
+        try {
+            Field field = FileDescriptor.class.getDeclaredField("fd");
+            field.setAccessible(true);
+            field.setInt(descriptor, number);
+            return descriptor;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this Java cannot use an inherited descriptor", e);
+        }
+    }
+
+    /** Tells the script that the exit code is the command's, and not that of a JVM that has failed. */
+    public static void confirmExitCode() throws IOException {
+        Integer number = Integer.getInteger(RECEIPT);
+        if (number != null) {
+            try (FileInputStream receipt = new FileInputStream(numbered(new FileDescriptor(), number))) {
+                receipt.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+
+    /** Halts this process soon after the script was killed. SIGKILL is the signal that the script cannot pass on. */
+    public static void exitWithScript() {
+        Long pid = Long.getLong(PID);
+        if (pid != null) {
+            Thread thread = new Thread(() -> follow(pid), "trivet-launcher");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    private static void follow(long pid) {
+        try {
+            while (isAncestor(pid)) {
+                Thread.sleep(PAUSE_MILLIS);
+            }
+            Runtime.getRuntime().halt(KILLED);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A killed process counts as alive until its parent asks for the exit code, but it loses its children at once. */
+    private static boolean isAncestor(long pid) {
+        for (Optional<ProcessHandle> parent = ProcessHandle.current().parent();
+                parent.isPresent();
+                parent = parent.get().parent()) {
+            if (parent.get().pid() == pid) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,165 @@
+package io.trivet.torture.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.testing.FreePorts;
+import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.cluster.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a script relies on: exit code 0 means that it was done, 1 is an answer, and standard output has only data. */
+@Tag("release:scripts")
+@EnabledOnOs(OS.LINUX)
+class ShellScriptIT {
+    private static final Path BIN = ProjectRoot.find().folder().resolve("bin");
+    private static final String NOISY = "export TRIVET_JAVA_OPTS=-Xlog:gc JAVA_TOOL_OPTIONS=-verbose:class; ";
+
+    @TempDir
+    private static Path directory;
+
+    private static Process node;
+    private static String endpoint;
+
+    @BeforeAll
+    static void start() throws IOException {
+        List<Integer> ports = FreePorts.some(2);
+        endpoint = "127.0.0.1:" + ports.get(0);
+        Files.writeString(
+                directory.resolve("node.yaml"),
+                "members: [{id: node1, http: '" + endpoint + "', raft: '127.0.0.1:"
+                        + ports.get(1) + "'}]\nnode_id: node1\n");
+        ProcessBuilder builder = new ProcessBuilder(BIN + "/trivet", "server", "--config", "node.yaml")
+                .directory(directory.toFile())
+                .redirectOutput(directory.resolve("node.out").toFile())
+                .redirectError(directory.resolve("node.err").toFile());
+        builder.environment().putAll(Map.of("TRIVET_BUILD", "never", "TRIVET_JAVA_OPTS", "-Xlog:gc"));
+        node = builder.start();
+        bash("until trivet put k value; do kill -0 " + node.pid() + " || exit; done").checked();
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        node.destroyForcibly().waitFor();
+    }
+
+    private static Tool bash(String script) {
+        Map<String, String> environment =
+                Map.of("PATH", BIN + ":" + System.getenv("PATH"), "TRIVET_ENDPOINT", endpoint, "LC_ALL", "C.UTF-8");
+        List<String> command = List.of("bash", "-c", "cd \"$0\"; set -o pipefail; " + script, directory.toString());
+        return Tool.run(Checkout.LIMIT, environment, command);
+    }
+
+    private static Tool assertEnds(int code, String output, String script) {
+        Tool tool = bash(script);
+        assertEquals(code, tool.exitCode(), tool::toString);
+        assertEquals(output, tool.output());
+        return tool;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            70 | TRIVET_JAVA_OPTS=-Xmx32m trivet get k
+            70 | TRIVET_JAVA_OPTS=word trivet put k other
+            70 | JAVA_TOOL_OPTIONS=-Xss1 trivet delete k
+            70 | ulimit -v 300000; trivet txn {}
+            70 | TRIVET_JAVA_OPTS=-Xmx32m trivet lock l -- true
+            70 | TRIVET_JAVA_OPTS=-Xmx32m trivet edit k
+            70 | mkdir gone; cd gone; rmdir ../gone; trivet get k
+            70 | TRIVET_JAVA_OPTS=-Xmx32m trivet export
+            1  | TRIVET_JAVA_OPTS=-Xmx32m trivet snapshot save -
+            """)
+    void when_theJvmCannotStart_then_thatIsNoAnswer(int code, String script) {
+        Tool tool = assertEnds(code, "", script);
+        assertTrue(tool.messages().matches("(?s).*(Error|stack size).*"), tool::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"trivet get missing", "trivet lock l -- false", "trivet edit k --editor false"})
+    void when_theAnswerIsNo_then_theCodeIs1(String script) {
+        assertEnds(1, "", "export TMPDIR=$PWD; " + script);
+    }
+
+    @Test
+    void when_theJvmLogs_then_standardOutputHasOnlyData() throws IOException {
+        assertTrue(assertEnds(0, "value", NOISY + "trivet get k").messages().contains("[gc"));
+        assertEnds(0, "child\n", NOISY + "trivet lock l -- echo child");
+        assertEnds(0, "value", NOISY + "trivet edit k --editor cat");
+        assertEnds(0, "", "(" + NOISY + "trivet export k) | trivet import - --dry-run >&2");
+        assertEnds(0, "", "(" + NOISY + "trivet snapshot save -) > backup && trivet snapshot verify backup >&2");
+        assertFalse(Files.readString(directory.resolve("node.out")).contains("[gc"));
+    }
+
+    @Test
+    void when_descriptorsAreShared_then_theyKeepTheirPlaceAndNumber() {
+        assertEnds(0, "<value,child>", "printf '<'; trivet get k; printf ,; trivet lock l -- printf child; printf '>'");
+        assertEnds(0, "3", "printf 3 > in; trivet put fd @/dev/fd/3 3< in 4< in && trivet get fd 2>&-");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ',', textBlock = """
+            6, trivet get k > /dev/full
+            6, trivet get k >&-
+            6, trivet status > /dev/full
+            6, trivet --version >&-
+            6, trivet snapshot save - > /dev/full
+            6, exec 3> >(:); wait $!; trivet export >&3
+            2, trivet put empty - <&-
+            0, trivet put quiet v >&- 2>&- <&-
+            """)
+    void when_aStreamIsUnusable_then_aCommandThatNeedsItFails(int code, String script) {
+        assertEnds(code, "", script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "trivet put k $'caf\\xe9'",
+                "trivet put $'caf\\xe9' v",
+                "trivet snapshot save $'caf\\xe9'",
+                "trivet lock l -- touch $'caf\\xe9'",
+                "EDITOR=$'touch caf\\xe9' trivet edit k",
+                "printf 'put k caf\\xe9' > arguments; trivet @arguments",
+                "mkdir $'d\\xe9'; cd $'d\\xe9'; trivet certs out --config ../node.yaml"
+            })
+    void when_javaWouldChangeBytes_then_theyAreRefused(String script) {
+        Tool tool = assertEnds(2, "", script);
+        assertTrue(tool.messages().contains("is not valid UTF-8"), tool::toString);
+    }
+
+    @Test
+    void when_bytesAreValidOrOnlyPassedOn_then_theyAreKept() {
+        assertEnds(0, "\uFFFD", "trivet put odd $'\\xef\\xbf\\xbd' && trivet get odd");
+        assertEnds(0, " e9 0a\n", "EDITOR=$'\\xe9' trivet lock l -- printenv EDITOR | od -An -tx1");
+    }
+
+    /** The value is larger than a pipe's buffer, so the JVM runs once it is written. The JVM holds the other pipe until it exits. */
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "INT, 130", "HUP, 129", "KILL, 137"})
+    void when_aCommandGetsASignal_then_itsJvmExits(String signal, int code) {
+        assertEnds(code, "", """
+                mkdir SIGNAL; cd SIGNAL; mkfifo in out
+                env --default-signal trivet put signal - < in > out & command=$!
+                exec 3> in 4< out
+                head -c 2000000 /dev/zero >&3
+                kill -SIGNAL $command
+                cat <&4
+                wait $command
+                """.replace("SIGNAL", signal));
+    }
+}
