@@ -20,7 +20,7 @@ find_java() {
   if [ -x "$root/runtime/bin/java" ]; then home=$root/runtime; fi
   java=$(command -v "${home:+$home/bin/}java") ||
     fail "there is no java${home:+ in JAVA_HOME, which is $home}; install a JDK, 17 or newer"
-  [[ $root != *:* ]] || fail "$root has a colon in its name, which ends a folder's name for Java; rename the folder"
+  [[ $root != *:* ]] || fail "$root has a colon in its name, which ends a path for Java; rename the directory"
   # Most say their version in a file, which is quicker than to ask.
   version=$(readlink -f "$java")
   version=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "${version%/bin/java}/release" 2> /dev/null) || true
@@ -28,7 +28,7 @@ find_java() {
   java_version=17
   if [[ $version =~ ^[0-9]+ ]]; then java_version=${BASH_REMATCH[0]}; fi
   if [ "$java_version" -lt 17 ]; then
-    fail "$java is Java $version; install a JDK, 17 or newer, and set JAVA_HOME to its folder"
+    fail "$java is Java $version; install a JDK, 17 or newer, and set JAVA_HOME to its directory"
   fi
 }
 
@@ -66,5 +66,6 @@ build() {
   command -v mvn > /dev/null || fail "there is no mvn to build with; install Maven, 3.8 or newer"
   command -v "${java}c" > /dev/null || fail "there is no compiler beside $java; install a JDK, 17 or newer"
   echo "$name: building, which takes a minute the first time" >&2
-  (cd "$root" && mvn --batch-mode --quiet -pl "$1" -am "${@:2}" package >&2) || fail "the build failed"
+  # Even in batch mode Maven ends with escape codes that reset the colours.
+  (cd "$root" && MAVEN_OPTS="-Djansi.noreset=true ${MAVEN_OPTS:-}" mvn --batch-mode --quiet -pl "$1" -am "${@:2}" package >&2) || fail "the build failed"
 }

@@ -11,6 +11,7 @@ launch() {
   local main_class=$1 collector=$2 options=$3
   shift 3
   find_java
+  if [ -e "$built" ] && [[ " $* " = *" --help " ]]; then TRIVET_BUILD=never; fi # not worth a minute's wait
   if [ "${TRIVET_BUILD:-}" != never ] && needs_build; then
     begin_build
     if needs_build; then

@@ -112,7 +112,7 @@ limits:
   max_inflight_reads: 16384  # an integer from 1 to 1000000
   # The maximum number of long-polling reads, and of waiting lock requests; more are rejected as overload.
   max_waits: 10000  # an integer from 1 to 1000000
-  # The maximum number of open watches; more are rejected as overload. See docs/limits.md for their other limits.
+  # The maximum number of open watches; more are rejected as overload.
   max_watches: 50000  # an integer from 1 to 1000000
   # The maximum number of entries in a page of a list.
   max_page: 1000  # an integer from 1 to 10000

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code bin/trivet member}, {@code leader} and {@code status} make of what nodes answer. The nodes are played. */
+/** What {@code trivet member}, {@code leader} and {@code status} make of what nodes answer. The nodes are played. */
 class MemberCommandTest {
     private static final String WITH_NODE2 = cluster("node1", "node2");
     private static final String WITHOUT_NODE2 = cluster("node1");
@@ -55,7 +55,7 @@ class MemberCommandTest {
         assertEquals(ExitCode.CLUSTER.code(), ended.code);
         assertEquals("", ended.out);
         assertEquals(
-                "trivet: it is not known whether node2 is removed: late; look with bin/trivet member list\n",
+                "trivet: it is not known whether node2 is removed: late; look with trivet member list\n",
                 ended.err);
     }
 
@@ -96,7 +96,7 @@ class MemberCommandTest {
         assertEquals(ExitCode.CLUSTER.code(), ended.code);
         assertEquals("removed node2\n", ended.out);
         assertEquals(
-                "trivet: node2 is not added: another change came first; node2 is removed, go on with: bin/trivet member"
+                "trivet: node2 is not added: another change came first; node2 is removed, go on with: trivet member"
                         + " add node2 --raft h:1 --http h:2\n",
                 ended.err);
     }
@@ -147,7 +147,7 @@ class MemberCommandTest {
         assertEquals(ExitCode.CLUSTER.code(), ended.code);
         assertTrue(ended.out.contains("leader none") && ended.out.contains("node2"), ended.out);
         assertEquals(
-                "trivet: the cluster has no leader; it needs a majority of its members, or bin/trivet takeover if that is lost for good\n",
+                "trivet: the cluster has no leader; it needs a majority of its members, or trivet takeover if that is lost for good\n",
                 ended.err);
     }
 

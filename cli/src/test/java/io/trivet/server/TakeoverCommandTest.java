@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code bin/trivet takeover} makes of what is typed, and of what a node answers. The node is played. */
+/** What {@code trivet takeover} makes of what is typed, and of what a node answers. The node is played. */
 class TakeoverCommandTest {
     private static final String FACTS =
             "\"newest\":\"e\",\"revision\":4711,\"age_seconds\":12.4,\"members\":[\"d\",\"e\"],\"lost\":[\"a\",\"b\",\"c\"]";
@@ -67,8 +67,8 @@ class TakeoverCommandTest {
                 Next:
                   - Give your clients the new addresses: DOWN, DOWN
                   - Change members to d, e in all configurations, also on lost machines.
-                  - Save a backup: bin/trivet snapshot save FILE
-                  - Add members until there are three, so that one may fail: bin/trivet member add
+                  - Save a backup: trivet snapshot save FILE
+                  - Add members until there are three, so that one may fail: trivet member add
                 """.replace("DOWN", DOWN), ""), ended);
         assertEquals(2, askedIfReady.get());
     }

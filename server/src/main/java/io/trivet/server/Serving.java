@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.access.Services;
@@ -149,8 +150,8 @@ final class Serving {
                 && !store.accounts().isOn()
                 && !(isLocal && store.tokens().isEmpty())) {
             LOG.warn(
-                    "whoever reaches {} may read and change everything: docs/tokens.md says how to turn tokens on",
-                    listen);
+                    "whoever reaches {} may read and change everything: {} says how to turn tokens on",
+                    listen, Installation.file("docs/tokens.md"));
         }
     }
 }

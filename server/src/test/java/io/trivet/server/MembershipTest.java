@@ -73,7 +73,7 @@ class MembershipTest extends ChangingCluster {
         startAll("n1", "n2", "n3");
         put("n1", "k", "before");
         start("n4", "n1", "n2", "n3", "n4");
-        await(() -> readyz("n4").text().contains("with --observer if it is not to vote: bin/trivet member add n4 "));
+        await(() -> readyz("n4").text().contains("with --observer if it is not to vote: trivet member add n4 "));
 
         assertAdded("n2", "n4");
         awaitReady("n4");
@@ -277,7 +277,7 @@ class MembershipTest extends ChangingCluster {
         TestNode.deleteTree(folder.resolve(lost));
 
         String refusal = refusal(lost, "n1", "n2", "n3");
-        assertTrue(refusal.contains("bin/trivet member replace " + lost), refusal);
+        assertTrue(refusal.contains("trivet member replace " + lost), refusal);
 
         assertRemoved("n1", lost);
         assertAdded("n1", lost);
@@ -330,7 +330,7 @@ class MembershipTest extends ChangingCluster {
         String one = refusal("n3", "n1", "n2", "n3");
         assertTrue(
                 one.contains(
-                        "bin/trivet member replace n3 --raft " + address("n3").raft()),
+                        "trivet member replace n3 --raft " + address("n3").raft()),
                 one);
 
         address("n4");
@@ -342,7 +342,7 @@ class MembershipTest extends ChangingCluster {
         stop("n1");
         move("n1", "127.0.0.1");
         String most = refusal("n1", "n1", "n2", "n3");
-        assertTrue(most.contains("bin/snapshot save FILE --data-dir " + folder.resolve("n1")), most);
+        assertTrue(most.contains("trivet snapshot save FILE --data-dir " + folder.resolve("n1")), most);
     }
 
     /** JRaft alone refuses the newcomer a pre-vote, and the one that was down has too little to lead itself. */

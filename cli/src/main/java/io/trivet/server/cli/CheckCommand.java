@@ -7,6 +7,7 @@ import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.client.CheckedMember;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.Installation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class CheckCommand extends ClusterCommand {
             areSound &= result.isSound();
         }
         if (!areSound) {
-            throw new ClusterException("not all members have passed the check; see docs/repair.md");
+            throw new ClusterException("not all members have passed the check; see " + Installation.file("docs/repair.md"));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.trivet.server.cli.options.Patience;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.Installation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -50,7 +51,7 @@ final class LeaderCommand extends ClusterCommand {
         }
         throw new ClusterException(
                 now == null
-                        ? "it is not known whether " + to + " leads; look with bin/trivet status"
+                        ? "it is not known whether " + to + " leads; look with " + Installation.command("status")
                         : now + " leads now, and not " + to);
     }
 

@@ -1,6 +1,7 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.cli.options.ToolCommand;
+import io.trivet.server.config.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,8 @@ final class ManPagesCommand extends ToolCommand {
 
     @Override
     protected void run() throws IOException {
+        System.clearProperty(Installation.HOME); // the pages are for the package, wherever it is built
+        System.clearProperty(Installation.COMMAND);
         Files.createDirectories(directory);
         write(spec.root());
     }

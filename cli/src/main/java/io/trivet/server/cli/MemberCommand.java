@@ -12,6 +12,7 @@ import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.Installation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +143,7 @@ final class MemberCommand extends CommandGroup {
             String newHttp = http != null ? http : member.map(Member::http).orElse("");
             if (newRaft.isEmpty() || newHttp.isEmpty()) {
                 throw new ClusterException("there is no member " + id
-                        + "; if it has been removed already, name its addresses: bin/trivet member add " + id
+                        + "; if it has been removed already, name its addresses: " + Installation.command("member add " + id)
                         + " --raft HOST:PORT --http HOST:PORT");
             }
             boolean observer = member.map(Member::observer).orElse(false);
@@ -153,7 +154,7 @@ final class MemberCommand extends CommandGroup {
                 added(client, id, newRaft, newHttp, observer);
             } catch (ClusterException | TrivetException e) {
                 throw new ClusterException(Failures.sentence(e) + "; " + id
-                        + " is removed, go on with: bin/trivet member add " + id + " --raft " + newRaft + " --http "
+                        + " is removed, go on with: " + Installation.command("member add " + id) + " --raft " + newRaft + " --http "
                         + newHttp + (observer ? " --observer" : ""));
             }
             caughtUp(client, waiting, id, observer);
@@ -173,7 +174,7 @@ final class MemberCommand extends CommandGroup {
             throws ClusterException {
         Runnable add = observer ? () -> client.addObserver(id, raft, http) : () -> client.addMember(id, raft, http);
         change(id, "added", add, () -> member(client, id).isPresent());
-        print("added " + id + "; start its node with an empty data folder, if it does not run yet");
+        print("added " + id + "; start its node with an empty data directory, if it does not run yet");
     }
 
     /** For a change of role, which {@link #caughtUp} waits to see. */
@@ -188,7 +189,7 @@ final class MemberCommand extends CommandGroup {
         } catch (OutcomeUnknownException e) {
             if (!isShown.getAsBoolean()) {
                 throw new ClusterException("it is not known whether " + id + " is " + what + ": "
-                        + ClientFailure.detail(e) + "; look with bin/trivet member list");
+                        + ClientFailure.detail(e) + "; look with " + Installation.command("member list"));
             }
         } catch (TrivetException e) {
             throw new ClusterException(id + " is not " + what + ": " + ClientFailure.detail(e));

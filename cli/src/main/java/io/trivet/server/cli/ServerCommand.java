@@ -33,9 +33,10 @@ import picocli.CommandLine.Option;
         description = {
             "Runs one node.",
             "Without a configuration, it is a single-node cluster at http://127.0.0.1:8080, with data in ./data."
-        })
+        },
+        footer = {"", "All settings: ${sys:trivet.home:-/usr/lib/trivet}/conf/reference.yaml"})
 final class ServerCommand extends BaseCommand implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "the node's configuration; see conf/reference.yaml")
+    @Option(names = "--config", paramLabel = "FILE", description = "the node's configuration")
     private @Nullable Path config;
 
     @Option(

@@ -15,6 +15,7 @@ import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.client.RepairText;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.Installation;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,7 @@ final class StatusCommand extends ClusterCommand {
         print(status);
         if (status.leader() == null) { // without one, the node could not tell in time whether the token allows more
             throw new ClusterException(
-                    "the cluster has no leader; it needs a majority of its members, or bin/trivet takeover if that is lost for good");
+                    "the cluster has no leader; it needs a majority of its members, or " + Installation.command("takeover") + " if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
             print(client.load());
@@ -98,8 +99,8 @@ final class StatusCommand extends ClusterCommand {
         }
         for (Alert alert : alerts) {
             printf(
-                    "  %-8s  %s: %s (docs/troubleshooting.md#%s)%n",
-                    alert.severity(), alert.name(), alert.summary(), alert.section());
+                    "  %-8s  %s: %s (%s#%s)%n",
+                    alert.severity(), alert.name(), alert.summary(), Installation.file("docs/troubleshooting.md"), alert.section());
         }
     }
 

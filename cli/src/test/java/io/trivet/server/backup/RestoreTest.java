@@ -84,7 +84,7 @@ class RestoreTest {
         }
         if (step != Step.VERIFIED) {
             Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config));
-            assertTrue(String.valueOf(refused.getMessage()).contains("bin/restore again"), refused.getMessage());
+            assertTrue(String.valueOf(refused.getMessage()).contains("trivet restore again"), refused.getMessage());
         }
         restore(config, true, passed -> {});
         assertRestored(config);

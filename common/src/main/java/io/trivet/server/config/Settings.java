@@ -254,7 +254,7 @@ public final class Settings {
             "limits.max_watches",
             integer(1, 1_000_000),
             "50000",
-            "The maximum number of open watches; more are rejected as overload. See docs/limits.md for their other limits.");
+            "The maximum number of open watches; more are rejected as overload.");
     static final Setting<Integer> MAX_PAGE = setting(
             "limits.max_page", integer(1, 10_000), "1000", "The maximum number of entries in a page of a list.");
     static final Setting<Integer> MAX_LISTS = setting(

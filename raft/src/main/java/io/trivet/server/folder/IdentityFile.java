@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.config.Installation;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.statemachine.disk.Disk;
@@ -67,7 +68,7 @@ final class IdentityFile {
                 : read(DataFiles.identityCopy(root)).content();
         if (identity == null && file.corruption() != null) {
             throw (file.isUnreadable() ? Reason.STORAGE : Reason.CORRUPT_IDENTITY)
-                    .because(file.problem() + "; replace the node (docs/members.md)");
+                    .because(file.problem() + "; replace the node (" + Installation.file("docs/members.md") + ")");
         }
         return identity;
     }

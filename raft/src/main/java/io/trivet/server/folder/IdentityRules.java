@@ -1,5 +1,6 @@
 package io.trivet.server.folder;
 
+import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
@@ -43,7 +44,7 @@ public final class IdentityRules {
         } else if (state == State.REMOVED) {
             throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
                     + "; to bring the node back, move the data directory " + root
-                    + " away, and run: bin/trivet member add");
+                    + " away, and run: " + Installation.command("member add"));
         }
         return identity;
     }
@@ -67,17 +68,17 @@ public final class IdentityRules {
 
     static Refusal interrupted(Path root) {
         return Reason.WRONG_RESTORE.because(
-                "the restore into the data directory " + root + " was interrupted; run bin/restore again");
+                "the restore into the data directory " + root + " was interrupted; run " + Installation.command("restore") + " again");
     }
 
     /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
     public static Refusal diverged(NodeIdentity identity, Path root) {
         return Reason.DIVERGED.because(identity.nodeId()
                 + " has writes that the cluster has lost, as when another member's data directory is put"
-                + " back to an earlier copy. It may be the only one that has them: save them with bin/snapshot save FILE"
+                + " back to an earlier copy. It may be the only one that has them: save them with " + Installation.command("snapshot save FILE")
                 + " --data-dir " + root
-                + " (docs/backup.md, \"A node has writes that the cluster lacks\"). Then move that"
-                + " directory away, run bin/trivet member replace " + identity.nodeId()
+                + " (" + Installation.file("docs/backup.md") + ", \"A node has writes that the cluster lacks\"). Then move that"
+                + " directory away, run " + Installation.command("member replace " + identity.nodeId())
                 + " --wait 0, and start the node");
     }
 
@@ -89,10 +90,10 @@ public final class IdentityRules {
                 + ", the cluster "
                 + self.clusterId() + " consists of " + successor.names()
                 + ". Its data directory may have writes after revision "
-                + takeover.revision() + " that are missing there: save them with bin/snapshot save FILE --data-dir "
+                + takeover.revision() + " that are missing there: save them with " + Installation.command("snapshot save FILE --data-dir ")
                 + root
-                + " (docs/takeover.md, \"What only the old site has\"). To bring the node back, first list the"
-                + " new members in its configuration, then move that folder away, and run bin/trivet member "
+                + " (" + Installation.file("docs/takeover.md") + ", \"What only the old site has\"). To bring the node back, first list the"
+                + " new members in its configuration, then move that folder away, and run " + Installation.command("member ")
                 + (successor.hasFounder(self.instance())
                         ? "replace " + self.nodeId()
                         : "add " + self.nodeId() + " --raft HOST:PORT --http HOST:PORT"));

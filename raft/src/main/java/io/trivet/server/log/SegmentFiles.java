@@ -1,5 +1,6 @@
 package io.trivet.server.log;
 
+import io.trivet.server.config.Installation;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,7 +74,7 @@ final class SegmentFiles {
                 if (firstIndex(next) <= log.lastIndex()) {
                     throw new IOException(
                             "it cannot be told whether " + next + " belongs to the log: an earlier build named"
-                                    + " it in other digits. Replace this member: bin/trivet member replace");
+                                    + " it in other digits. Replace this member: " + Installation.command("member replace"));
                 }
                 files.removeIf(file -> number(file) > log.newestWritten());
                 files.addAll(others);

@@ -1,6 +1,7 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.Installation;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -209,7 +210,7 @@ final class DiskMonitor {
             fatal.halt("this node's data is damaged, and " + cure + ": " + damage.detail(), null);
         } else if (dispensable == null && !hasLoggedStay) {
             hasLoggedStay = true;
-            LOG.warn("this node runs on with damaged data, as the others are no quorum without it; see docs/repair.md");
+            LOG.warn("this node runs on with damaged data, as the others are no quorum without it; see {}", Installation.file("docs/repair.md"));
         }
     }
 

@@ -79,7 +79,7 @@ class DataFolderTest {
         Files.createDirectory(root.resolve("aside.part"));
         DataFolder.open(config).close();
         Files.move(root.resolve("node.json"), root.resolve("aside.part/node.json"));
-        assertRefused("was interrupted; run bin/restore again");
+        assertRefused("was interrupted; run trivet restore again");
     }
 
     private void assertRefused(String why) {

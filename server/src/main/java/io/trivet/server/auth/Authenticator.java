@@ -180,7 +180,7 @@ public final class Authenticator implements AutoCloseable {
         return isOnNow(thread).thenApply(isOn -> {
             if (isOn) {
                 throw unauthenticated(
-                        "a token is needed, as Authorization: Bearer …; bin/trivet takes it from --token-file");
+                        "a token is needed, as Authorization: Bearer …; the command trivet takes it from --token-file");
             }
             return withoutTokens(address);
         });

@@ -10,6 +10,7 @@ import io.trivet.server.cli.options.Patience;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
+import io.trivet.server.config.Installation;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +106,7 @@ final class NewCluster {
     private String advice() {
         if (!trouble.isEmpty()) {
             return trouble + "; the takeover finishes by itself once " + Names.show(takeover.members())
-                    + " run, so look with bin/trivet status at another of them";
+                    + " run, so look with " + Installation.command("status") + " at another of them";
         }
         List<String> missing = members().stream()
                 .filter(member -> !MemberProgress.answers(member))
@@ -115,10 +116,10 @@ final class NewCluster {
             return members().stream()
                             .map(member -> member.id() + " " + MemberProgress.of(member))
                             .collect(Collectors.joining(", "))
-                    + "; the takeover finishes by itself, so look with bin/trivet status";
+                    + "; the takeover finishes by itself, so look with " + Installation.command("status");
         }
         return "there is no answer from " + Names.show(missing)
-                + "; the takeover finishes by itself once they run, and bin/trivet takeover with them in --lost"
+                + "; the takeover finishes by itself once they run, and " + Installation.command("takeover") + " with them in --lost"
                 + " goes on without them";
     }
 }

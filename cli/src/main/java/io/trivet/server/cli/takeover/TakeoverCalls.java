@@ -9,6 +9,7 @@ import io.trivet.server.cli.options.Patience;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
+import io.trivet.server.config.Installation;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,7 +119,7 @@ final class TakeoverCalls {
         String reason = reason(failure);
         if (mayBeDone) {
             return new ClusterException("it is not known whether the takeover is decided: " + reason
-                    + "; look with bin/trivet status, or run the same command again");
+                    + "; look with " + Installation.command("status") + ", or run the same command again");
         }
         return new ClusterException(failure.status() == 0 ? reason : "no takeover: " + reason);
     }

@@ -4,6 +4,7 @@ import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.MemberProgress;
+import io.trivet.server.config.Installation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -68,9 +69,9 @@ public final class TakeoverText {
                 + Names.show(members.stream().map(Member::http).toList()));
         lines.add("  - Change members to " + Names.show(takeover.members())
                 + " in all configurations, also on lost machines.");
-        lines.add("  - Save a backup: bin/trivet snapshot save FILE");
+        lines.add("  - Save a backup: " + Installation.command("snapshot save FILE"));
         if (takeover.members().size() < ENOUGH_MEMBERS) {
-            lines.add("  - Add members until there are three, so that one may fail: bin/trivet member add");
+            lines.add("  - Add members until there are three, so that one may fail: " + Installation.command("member add"));
         }
         return lines;
     }

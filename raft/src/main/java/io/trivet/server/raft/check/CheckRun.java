@@ -1,6 +1,7 @@
 package io.trivet.server.raft.check;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.Installation;
 import io.trivet.server.folder.CopyMarker;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
@@ -170,9 +171,9 @@ final class CheckRun {
         }
         if (comparison.verdict() == Verdict.DIFFERENT && (state.isRunning() || state.verdict() != Verdict.DIFFERENT)) {
             LOG.error(
-                    "at index {} this node's replica differs from that of {}, and nothing proves which is right; see docs/repair.md",
+                    "at index {} this node's replica differs from that of {}, and nothing proves which is right; see {}",
                     index,
-                    String.join(" and ", comparison.others()));
+                    String.join(" and ", comparison.others()), Installation.file("docs/repair.md"));
         }
         conclude(comparison.verdict(), state.isCopy() && !comparison.isUnanimous());
         return missing.isEmpty() ? null : LATE_POLL;

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.repair;
 
+import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
@@ -74,21 +75,21 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
 
     public String advice() {
         return ". Start all members. If the others have a leader, you may instead stop this node, " + replacement()
-                + ". If they cannot have one, stop this node and run bin/trivet takeover on another."
+                + ". If they cannot have one, stop this node and run " + Installation.command("takeover") + " on another."
                 + " If no other is intact, stop all nodes, " + salvage();
     }
 
     /** No file tells how many revisions were lost, so a restore cannot check its default against them. */
     public String salvage() {
-        return "save what is left with bin/trivet snapshot save FILE --salvage --data-dir " + root
-                + ", and restore that or a newer backup, as the node's user: bin/trivet restore FILE --config CONFIG"
-                + " --move-aside --bump-revision 1000000000 (docs/repair.md)";
+        return "save what is left with " + Installation.command("snapshot save FILE --salvage --data-dir ") + root
+                + ", and restore that or a newer backup, as the node's user: " + Installation.command("restore FILE --config CONFIG")
+                + " --move-aside --bump-revision 1000000000 (" + Installation.file("docs/repair.md") + ")";
     }
 
     private String replacement() {
         return isAlone
                 ? salvage()
-                : "move " + root + " away, run bin/trivet member replace " + identity.nodeId()
+                : "move " + root + " away, run " + Installation.command("member replace " + identity.nodeId())
                         + " --wait 0 --endpoint ANOTHER_MEMBER, and start the node";
     }
 }

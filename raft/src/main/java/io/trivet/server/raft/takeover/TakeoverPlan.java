@@ -128,7 +128,7 @@ final class TakeoverPlan {
                         .toList();
                 throw TakeoverRefusal.MAJORITY_ANSWERS.because("a majority of the voters answers ("
                         + names(answering) + "), so the cluster needs no takeover; to move the votes to other"
-                        + " members, use bin/trivet takeover --planned --voters NAMES");
+                        + " members, use trivet takeover --planned --voters NAMES");
             }
         }
     }
@@ -227,7 +227,7 @@ final class TakeoverPlan {
     private void requireDataAndSpace() {
         if (left.get(0).last().index() == 0) {
             throw TakeoverRefusal.NO_DATA.because(
-                    "no member that answers has received any data; restore a backup with bin/restore");
+                    "no member that answers has received any data; restore a backup with trivet restore");
         }
         for (LogReport report : left) {
             if (!report.shortage().isEmpty()) {

@@ -9,15 +9,15 @@ import java.util.Map;
 
 /** The calls of etcd's API that Trivet has a command of its own for. They are refused with its name. */
 final class MissingCalls {
-    private static final String MEMBERS = "members are changed by bin/trivet member";
+    private static final String MEMBERS = "members are changed by trivet member";
 
     private static final Map<String, String> COMMANDS = Map.ofEntries(
             Map.entry("Cluster/MemberAdd", MEMBERS),
             Map.entry("Cluster/MemberRemove", MEMBERS),
             Map.entry("Cluster/MemberUpdate", MEMBERS),
             Map.entry("Cluster/MemberPromote", "members vote by themselves once they have caught up"),
-            Map.entry("Maintenance/Hash", "bin/trivet check compares the replicas"),
-            Map.entry("Maintenance/Downgrade", "docs/upgrade.md says how to go back to an older version"));
+            Map.entry("Maintenance/Hash", "trivet check compares the replicas"),
+            Map.entry("Maintenance/Downgrade", "to go back, install the old version one node at a time, before the level has risen"));
 
     private MissingCalls() {}
 

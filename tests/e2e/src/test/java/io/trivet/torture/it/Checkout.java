@@ -18,6 +18,9 @@ record Checkout(Path root, List<Integer> ports) {
     static final List<String> NODES = List.of("node1", "node2", "node3");
     static final Duration LIMIT = Duration.ofMinutes(2);
 
+    /** How a played JVM begins, so that what it prints is data. */
+    static final String USERS_OUTPUT = "case $1 in -Dtrivet.output=*) exec >&\"${1#*=}\" ;; esac\n";
+
     private static final List<String> PORTS = List.of("7001", "7002", "7003", "8001", "8002", "8003");
 
     /** One with the server as it is built. */
@@ -38,7 +41,7 @@ record Checkout(Path root, List<Integer> ports) {
         Files.createFile(lib.resolve("trivet.jar"));
         Files.createDirectories(root.resolve("tests/torture/target/lib"));
         Files.createDirectories(root.resolve("bench/target/lib"));
-        checkout.player("java", """
+        checkout.player("java", USERS_OUTPUT + """
                 case " $* " in
                   " -version ") echo 'openjdk version "17.0.1" 2021-10-19' >&2 ;;
                   *" cluster-script "*)

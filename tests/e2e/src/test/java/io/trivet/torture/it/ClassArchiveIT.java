@@ -48,6 +48,6 @@ class ClassArchiveIT {
     private static void assertIsArchived(String type, String... command) {
         Tool started = Tool.run(LIMIT, Map.of("TRIVET_JAVA_OPTS", "-Xlog:class+load"), List.of(command))
                 .checked();
-        assertTrue(started.output().contains(type + " source: shared objects file"), started::toString);
+        assertTrue(started.messages().contains(type + " source: shared objects file"), started::toString);
     }
 }

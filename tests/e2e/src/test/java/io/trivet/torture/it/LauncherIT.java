@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How the scripts call Java, whose part a script plays that prints its arguments. */
 @Tag("gate")
 class LauncherIT {
-    private static final String PLAYED_VERSION = """
+    private static final String PLAYED_VERSION = Checkout.USERS_OUTPUT + """
             if [ "$1" = -version ]; then echo 'openjdk version "17.0.1" 2021-10-19' >&2; exit; fi
             """;
 
@@ -72,6 +72,14 @@ class LauncherIT {
         makeNewest(folder, "cli/target/lib/trivet-raft.jar");
         assertEquals(List.of("making"), preparations(own));
         assertEquals(List.of(), preparations(own));
+    }
+
+    @Test
+    void when_helpIsAsked_then_anOlderBuildGivesIt(@TempDir Path folder) throws IOException {
+        Checkout own = Checkout.withPlayers(folder);
+        own.player("mvn", "exit 1\n");
+        Files.createFile(folder.resolve("bench/target/.built"));
+        own.run(Map.of("TRIVET_BUILD", ""), "bin/bench", "--help").checked();
     }
 
     /** The first word of each message. */
@@ -158,7 +166,7 @@ class LauncherIT {
             Files.writeString(file, limit.getValue() + "\n");
         }
         Path java = Files.createDirectories(kernel.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        Files.writeString(java, "#!/usr/bin/env bash\n" + Checkout.USERS_OUTPUT + "printf '%s\\n' \"$@\"\n");
         assertTrue(java.toFile().setExecutable(true));
         Files.writeString(kernel.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         String script = "mount --bind \"$0/cgroup\" /sys/fs/cgroup && mount --bind \"$0/groups\" /proc/$$/cgroup"
@@ -186,7 +194,7 @@ class LauncherIT {
     @ValueSource(strings = {"C", "xx_XX.UTF-8"})
     void when_theLocaleIsMissing_then_argumentsKeepTheirLetters(String locale, @TempDir Path home) throws IOException {
         Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho \"$LC_ALL\"\n");
+        Files.writeString(java, "#!/usr/bin/env bash\n" + Checkout.USERS_OUTPUT + "echo \"$LC_ALL\"\n");
         assertTrue(java.toFile().setExecutable(true));
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.9\"\n");
         Map<String, String> environment =
@@ -260,7 +268,7 @@ class LauncherIT {
                 echo 'java version "1.8.0_392"' >&2
                 """);
         assertTrue(java.toFile().setExecutable(true));
-        String old = "trivet: " + java + " is Java %s; install a JDK, 17 or newer, and set JAVA_HOME to its folder\n";
+        String old = "trivet: " + java + " is Java %s; install a JDK, 17 or newer, and set JAVA_HOME to its directory\n";
         assertEquals(
                 old.formatted("1.8.0_392"),
                 checkout.run(environment, "bin/trivet").messages());

@@ -126,7 +126,7 @@ class TakeoverSafetyIT {
 
             for (NodeProcess voter : voters) {
                 voter.start();
-                assertExits(voter, LEFT_OUT, "bin/snapshot save");
+                assertExits(voter, LEFT_OUT, "trivet snapshot save");
                 assertEquals(
                         1,
                         voter.logLines().stream()
@@ -154,7 +154,7 @@ class TakeoverSafetyIT {
             assertEquals(OptionalInt.of(LEFT_OUT), old.awaitExit(Clusters.PATIENCE));
             old.start();
 
-            assertExits(old, LEFT_OUT, "bin/snapshot save");
+            assertExits(old, LEFT_OUT, "trivet snapshot save");
             assertFalse(hasLogged(old, "was removed"), old::logTail);
         }
     }
