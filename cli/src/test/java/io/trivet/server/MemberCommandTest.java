@@ -55,8 +55,7 @@ class MemberCommandTest {
         assertEquals(ExitCode.CLUSTER.code(), ended.code);
         assertEquals("", ended.out);
         assertEquals(
-                "trivet: it is not known whether node2 is removed: late; look with trivet member list\n",
-                ended.err);
+                "trivet: it is not known whether node2 is removed: late; look with trivet member list\n", ended.err);
     }
 
     @Test

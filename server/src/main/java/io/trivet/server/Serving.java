@@ -151,7 +151,8 @@ final class Serving {
                 && !(isLocal && store.tokens().isEmpty())) {
             LOG.warn(
                     "whoever reaches {} may read and change everything: {} says how to turn tokens on",
-                    listen, Installation.file("docs/tokens.md"));
+                    listen,
+                    Installation.file("docs/tokens.md"));
         }
     }
 }

@@ -329,9 +329,7 @@ class MembershipTest extends ChangingCluster {
         move("n3", "127.0.0.1");
         String one = refusal("n3", "n1", "n2", "n3");
         assertTrue(
-                one.contains(
-                        "trivet member replace n3 --raft " + address("n3").raft()),
-                one);
+                one.contains("trivet member replace n3 --raft " + address("n3").raft()), one);
 
         address("n4");
         assertAdded("n1", "n4");

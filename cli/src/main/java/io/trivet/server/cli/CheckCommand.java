@@ -72,7 +72,8 @@ final class CheckCommand extends ClusterCommand {
             areSound &= result.isSound();
         }
         if (!areSound) {
-            throw new ClusterException("not all members have passed the check; see " + Installation.file("docs/repair.md"));
+            throw new ClusterException(
+                    "not all members have passed the check; see " + Installation.file("docs/repair.md"));
         }
     }
 }

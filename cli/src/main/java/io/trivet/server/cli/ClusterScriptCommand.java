@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code trivet cluster-script}: reads configurations and removes data for {@code bin/cluster}, its only user. */
-@Command(name = "cluster-script", hidden = true, description = "For the script that runs a local cluster in a checkout.")
+@Command(
+        name = "cluster-script",
+        hidden = true,
+        description = "For the script that runs a local cluster in a checkout.")
 final class ClusterScriptCommand extends BaseCommand {
 
     /** Prints items like {@code FILE:raft=HOST:PORT}. An invalid file has none, and does not hide those of the others. */

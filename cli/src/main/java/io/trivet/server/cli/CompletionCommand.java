@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 /** {@code trivet completion}. */
 @Command(
         name = "completion",
-        description = {"Prints the completion script for bash and zsh.", "For this shell: source <(${sys:trivet.command:-trivet} completion)"})
+        description = {
+            "Prints the completion script for bash and zsh.",
+            "For this shell: source <(${sys:trivet.command:-trivet} completion)"
+        })
 final class CompletionCommand extends ToolCommand {
     @Option(names = "--zsh-function", description = "print the file _trivet for a directory of zsh's fpath instead")
     private boolean isZshFunction;

@@ -165,10 +165,13 @@ public final class Main extends CommandGroup {
     private static int explain(CommandLine.ParameterException mistake) {
         CommandLine command = mistake.getCommandLine();
         PrintWriter err = command.getErr();
+        String unknown = command.getUnmatchedArguments().stream().findFirst().orElse("");
         if (!command.getSubcommands().isEmpty()
                 && mistake instanceof CommandLine.UnmatchedArgumentException unmatched
                 && !unmatched.isUnknownOption()) {
             err.println("there is no command '" + unmatched.getUnmatched().get(0) + "'");
+        } else if (mistake instanceof CommandLine.MissingParameterException && unknown.startsWith("-")) {
+            err.println("Unknown option: '" + unknown + "'; " + HelpRequest.DASH_ADVICE);
         } else {
             err.println(mistake.getMessage());
         }

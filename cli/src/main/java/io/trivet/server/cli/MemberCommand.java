@@ -143,7 +143,8 @@ final class MemberCommand extends CommandGroup {
             String newHttp = http != null ? http : member.map(Member::http).orElse("");
             if (newRaft.isEmpty() || newHttp.isEmpty()) {
                 throw new ClusterException("there is no member " + id
-                        + "; if it has been removed already, name its addresses: " + Installation.command("member add " + id)
+                        + "; if it has been removed already, name its addresses: "
+                        + Installation.command("member add " + id)
                         + " --raft HOST:PORT --http HOST:PORT");
             }
             boolean observer = member.map(Member::observer).orElse(false);
@@ -154,7 +155,8 @@ final class MemberCommand extends CommandGroup {
                 added(client, id, newRaft, newHttp, observer);
             } catch (ClusterException | TrivetException e) {
                 throw new ClusterException(Failures.sentence(e) + "; " + id
-                        + " is removed, go on with: " + Installation.command("member add " + id) + " --raft " + newRaft + " --http "
+                        + " is removed, go on with: " + Installation.command("member add " + id) + " --raft " + newRaft
+                        + " --http "
                         + newHttp + (observer ? " --observer" : ""));
             }
             caughtUp(client, waiting, id, observer);

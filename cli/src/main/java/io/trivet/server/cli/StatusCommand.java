@@ -37,8 +37,8 @@ final class StatusCommand extends ClusterCommand {
         }
         print(status);
         if (status.leader() == null) { // without one, the node could not tell in time whether the token allows more
-            throw new ClusterException(
-                    "the cluster has no leader; it needs a majority of its members, or " + Installation.command("takeover") + " if that is lost for good");
+            throw new ClusterException("the cluster has no leader; it needs a majority of its members, or "
+                    + Installation.command("takeover") + " if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
             print(client.load());
@@ -100,7 +100,11 @@ final class StatusCommand extends ClusterCommand {
         for (Alert alert : alerts) {
             printf(
                     "  %-8s  %s: %s (%s#%s)%n",
-                    alert.severity(), alert.name(), alert.summary(), Installation.file("docs/troubleshooting.md"), alert.section());
+                    alert.severity(),
+                    alert.name(),
+                    alert.summary(),
+                    Installation.file("docs/troubleshooting.md"),
+                    alert.section());
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,12 @@ class ExitZeroTest {
         assertEquals(2, run(line), err::toString);
         assertEquals("", out.toString());
         assertTrue(err.toString().contains("--help"), err::toString);
+    }
+
+    @Test
+    void when_aValueIsTakenForAnOption_then_theMessageSaysSo() {
+        assertEquals(2, run("put k -Vx9"));
+        assertTrue(err.toString().startsWith("Unknown option: '-Vx9'; put -- before"), err::toString);
     }
 
     @ParameterizedTest

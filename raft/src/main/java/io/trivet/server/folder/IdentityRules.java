@@ -67,17 +67,19 @@ public final class IdentityRules {
     }
 
     static Refusal interrupted(Path root) {
-        return Reason.WRONG_RESTORE.because(
-                "the restore into the data directory " + root + " was interrupted; run " + Installation.command("restore") + " again");
+        return Reason.WRONG_RESTORE.because("the restore into the data directory " + root + " was interrupted; run "
+                + Installation.command("restore") + " again");
     }
 
     /** Why a node that has {@linkplain State#DIVERGED diverged} exits, and what to do. */
     public static Refusal diverged(NodeIdentity identity, Path root) {
         return Reason.DIVERGED.because(identity.nodeId()
                 + " has writes that the cluster has lost, as when another member's data directory is put"
-                + " back to an earlier copy. It may be the only one that has them: save them with " + Installation.command("snapshot save FILE")
+                + " back to an earlier copy. It may be the only one that has them: save them with "
+                + Installation.command("snapshot save FILE")
                 + " --data-dir " + root
-                + " (" + Installation.file("docs/backup.md") + ", \"A node has writes that the cluster lacks\"). Then move that"
+                + " (" + Installation.file("docs/backup.md")
+                + ", \"A node has writes that the cluster lacks\"). Then move that"
                 + " directory away, run " + Installation.command("member replace " + identity.nodeId())
                 + " --wait 0, and start the node");
     }
@@ -90,10 +92,13 @@ public final class IdentityRules {
                 + ", the cluster "
                 + self.clusterId() + " consists of " + successor.names()
                 + ". Its data directory may have writes after revision "
-                + takeover.revision() + " that are missing there: save them with " + Installation.command("snapshot save FILE --data-dir ")
+                + takeover.revision() + " that are missing there: save them with "
+                + Installation.command("snapshot save FILE --data-dir ")
                 + root
-                + " (" + Installation.file("docs/takeover.md") + ", \"What only the old site has\"). To bring the node back, first list the"
-                + " new members in its configuration, then move that folder away, and run " + Installation.command("member ")
+                + " (" + Installation.file("docs/takeover.md")
+                + ", \"What only the old site has\"). To bring the node back, first list the"
+                + " new members in its configuration, then move that folder away, and run "
+                + Installation.command("member ")
                 + (successor.hasFounder(self.instance())
                         ? "replace " + self.nodeId()
                         : "add " + self.nodeId() + " --raft HOST:PORT --http HOST:PORT"));

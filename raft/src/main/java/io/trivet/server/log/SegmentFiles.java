@@ -72,9 +72,9 @@ final class SegmentFiles {
             Path next = others.get(0);
             if (number(next) > log.newestWritten()) {
                 if (firstIndex(next) <= log.lastIndex()) {
-                    throw new IOException(
-                            "it cannot be told whether " + next + " belongs to the log: an earlier build named"
-                                    + " it in other digits. Replace this member: " + Installation.command("member replace"));
+                    throw new IOException("it cannot be told whether " + next
+                            + " belongs to the log: an earlier build named"
+                            + " it in other digits. Replace this member: " + Installation.command("member replace"));
                 }
                 files.removeIf(file -> number(file) > log.newestWritten());
                 files.addAll(others);

@@ -210,7 +210,9 @@ final class DiskMonitor {
             fatal.halt("this node's data is damaged, and " + cure + ": " + damage.detail(), null);
         } else if (dispensable == null && !hasLoggedStay) {
             hasLoggedStay = true;
-            LOG.warn("this node runs on with damaged data, as the others are no quorum without it; see {}", Installation.file("docs/repair.md"));
+            LOG.warn(
+                    "this node runs on with damaged data, as the others are no quorum without it; see {}",
+                    Installation.file("docs/repair.md"));
         }
     }
 

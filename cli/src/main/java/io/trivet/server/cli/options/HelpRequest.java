@@ -10,6 +10,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * exits with 0.
  */
 public final class HelpRequest {
+    /** The cure for an argument that was taken for an option. */
+    public static final String DASH_ADVICE = "put -- before an argument that starts with a dash";
+
     private static final List<String> FLAGS = List.of("-h", "--help", "-V", "--version");
 
     private HelpRequest() {}
@@ -23,8 +26,7 @@ public final class HelpRequest {
                 throw new UnmatchedArgumentException(level.commandSpec().commandLine(), level.unmatched());
             } else if (isRequested && (!level.matchedPositionals().isEmpty() || flags(parsed) != 1)) {
                 throw new ParameterException(
-                        level.commandSpec().commandLine(),
-                        "--help and --version take no arguments; put -- before an argument that starts with a dash");
+                        level.commandSpec().commandLine(), "--help and --version take no arguments; " + DASH_ADVICE);
             }
         }
     }

@@ -46,7 +46,9 @@ final class Program implements AutoCloseable {
      * @throws IOException when it cannot be started
      */
     static Program start(List<String> command, Map<String, String> environment) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(withoutBlockedSignals(command)).inheritIO().redirectOutput(Launcher.outputForChild());
+        ProcessBuilder builder = new ProcessBuilder(withoutBlockedSignals(command))
+                .inheritIO()
+                .redirectOutput(Launcher.outputForChild());
         restore(builder.environment());
         builder.environment().putAll(environment);
         String mark = StartedProcesses.mark(builder.environment());

@@ -72,7 +72,9 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
             if (!OsError.BROKEN_PIPE.caused(e)) {
                 return fail(ExitCode.STORAGE, String.valueOf(e.getMessage()));
             }
-            return code == ExitCode.OK ? ExitCode.STORAGE.code() : number(code); // no message: head does that on purpose
+            return code == ExitCode.OK
+                    ? ExitCode.STORAGE.code()
+                    : number(code); // no message: head does that on purpose
         } catch (Exception | Error e) {
             return fail(ExitCode.UNFORESEEN, e.toString());
         }

@@ -20,9 +20,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
     /** Those of this process. {@code bin/trivet} knows whether there is a terminal, as Java cannot tell for one stream alone. */
     public static Terminal ofProcess() {
         return new Terminal(
-                System.in,
-                new BufferedOutputStream(new StandardOutput()),
-                Boolean.getBoolean("trivet.terminal"));
+                System.in, new BufferedOutputStream(new StandardOutput()), Boolean.getBoolean("trivet.terminal"));
     }
 
     public void println(String line) throws IOException {

@@ -119,7 +119,8 @@ final class NewCluster {
                     + "; the takeover finishes by itself, so look with " + Installation.command("status");
         }
         return "there is no answer from " + Names.show(missing)
-                + "; the takeover finishes by itself once they run, and " + Installation.command("takeover") + " with them in --lost"
+                + "; the takeover finishes by itself once they run, and " + Installation.command("takeover")
+                + " with them in --lost"
                 + " goes on without them";
     }
 }

@@ -118,8 +118,8 @@ final class TakeoverCalls {
     private ClusterException refusal(TrivetException failure) {
         String reason = reason(failure);
         if (mayBeDone) {
-            return new ClusterException("it is not known whether the takeover is decided: " + reason
-                    + "; look with " + Installation.command("status") + ", or run the same command again");
+            return new ClusterException("it is not known whether the takeover is decided: " + reason + "; look with "
+                    + Installation.command("status") + ", or run the same command again");
         }
         return new ClusterException(failure.status() == 0 ? reason : "no takeover: " + reason);
     }

@@ -71,7 +71,8 @@ public final class TakeoverText {
                 + " in all configurations, also on lost machines.");
         lines.add("  - Save a backup: " + Installation.command("snapshot save FILE"));
         if (takeover.members().size() < ENOUGH_MEMBERS) {
-            lines.add("  - Add members until there are three, so that one may fail: " + Installation.command("member add"));
+            lines.add("  - Add members until there are three, so that one may fail: "
+                    + Installation.command("member add"));
         }
         return lines;
     }

@@ -173,7 +173,8 @@ final class CheckRun {
             LOG.error(
                     "at index {} this node's replica differs from that of {}, and nothing proves which is right; see {}",
                     index,
-                    String.join(" and ", comparison.others()), Installation.file("docs/repair.md"));
+                    String.join(" and ", comparison.others()),
+                    Installation.file("docs/repair.md"));
         }
         conclude(comparison.verdict(), state.isCopy() && !comparison.isUnanimous());
         return missing.isEmpty() ? null : LATE_POLL;

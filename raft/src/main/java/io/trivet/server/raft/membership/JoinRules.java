@@ -85,7 +85,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                     + " file, or start this one with an empty data directory");
         } else if (known == null) {
             return Step.waiting("waits to be added: the cluster of " + source.id() + " has no member " + self.nodeId()
-                    + "; add it with this command, and with --observer if it is not to vote: " + Installation.command("member add ")
+                    + "; add it with this command, and with --observer if it is not to vote: "
+                    + Installation.command("member add ")
                     + self.nodeId() + " --raft " + config.self().raft() + " --http "
                     + config.self().http() + endpoint(source));
         } else if (!known.instance().isEmpty()) {
@@ -131,7 +132,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     private String isElsewhere(Member known, Introduction introduction) {
         String differs = known.id() + " was added at " + known.raft() + ", but its configuration says that it is at "
-                + config.self().raft() + ": correct the configuration, or run: " + Installation.command("member replace " + known.id())
+                + config.self().raft() + ": correct the configuration, or run: "
+                + Installation.command("member replace " + known.id())
                 + " --raft " + config.self().raft() + " --http " + config.self().http();
         if (introduction.confirmed()) {
             throw Reason.OTHER_ADDRESS.because(differs);
@@ -241,12 +243,14 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 .count();
         throw Reason.OTHER_ADDRESS.because(
                 inPlace > members.size() / 2
-                        ? moved + "correct the configuration, or start with an empty data directory after: " + Installation.command("member replace")
+                        ? moved + "correct the configuration, or start with an empty data directory after: "
+                                + Installation.command("member replace")
                                 + " " + own.id() + " --raft " + own.raft() + " --http "
                                 + own.http()
                         : moved
                                 + "where most addresses have changed the members cannot agree on new ones; bring the"
-                                + " old ones back, or save the data with " + Installation.command("snapshot save FILE --data-dir ")
+                                + " old ones back, or save the data with "
+                                + Installation.command("snapshot save FILE --data-dir ")
                                 + root + " and restore it on all nodes with " + Installation.command("restore"));
     }
 }

@@ -75,14 +75,16 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
 
     public String advice() {
         return ". Start all members. If the others have a leader, you may instead stop this node, " + replacement()
-                + ". If they cannot have one, stop this node and run " + Installation.command("takeover") + " on another."
+                + ". If they cannot have one, stop this node and run " + Installation.command("takeover")
+                + " on another."
                 + " If no other is intact, stop all nodes, " + salvage();
     }
 
     /** No file tells how many revisions were lost, so a restore cannot check its default against them. */
     public String salvage() {
         return "save what is left with " + Installation.command("snapshot save FILE --salvage --data-dir ") + root
-                + ", and restore that or a newer backup, as the node's user: " + Installation.command("restore FILE --config CONFIG")
+                + ", and restore that or a newer backup, as the node's user: "
+                + Installation.command("restore FILE --config CONFIG")
                 + " --move-aside --bump-revision 1000000000 (" + Installation.file("docs/repair.md") + ")";
     }
 

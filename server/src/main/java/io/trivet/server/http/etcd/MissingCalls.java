@@ -17,7 +17,9 @@ final class MissingCalls {
             Map.entry("Cluster/MemberUpdate", MEMBERS),
             Map.entry("Cluster/MemberPromote", "members vote by themselves once they have caught up"),
             Map.entry("Maintenance/Hash", "trivet check compares the replicas"),
-            Map.entry("Maintenance/Downgrade", "to go back, install the old version one node at a time, before the level has risen"));
+            Map.entry(
+                    "Maintenance/Downgrade",
+                    "to go back, install the old version one node at a time, before the level has risen"));
 
     private MissingCalls() {}
 

@@ -41,7 +41,10 @@ record Checkout(Path root, List<Integer> ports) {
         Files.createFile(lib.resolve("trivet.jar"));
         Files.createDirectories(root.resolve("tests/torture/target/lib"));
         Files.createDirectories(root.resolve("bench/target/lib"));
-        checkout.player("java", USERS_OUTPUT + """
+        checkout.player(
+                "java",
+                USERS_OUTPUT
+                        + """
                 case " $* " in
                   " -version ") echo 'openjdk version "17.0.1" 2021-10-19' >&2 ;;
                   *" cluster-script "*)
@@ -59,7 +62,7 @@ record Checkout(Path root, List<Integer> ports) {
                   *) printf '%s\\n' "$@" ;;
                 esac
                 """.replace("JDK", System.getProperty("java.home"))
-                .replace("PROJECT", ProjectRoot.find().folder().toString()));
+                                .replace("PROJECT", ProjectRoot.find().folder().toString()));
         checkout.player("curl", "echo \"$*\" >> curl.log\nprintf '\\n200'\n");
         checkout.player("ps", "exit 1\n");
         return checkout;

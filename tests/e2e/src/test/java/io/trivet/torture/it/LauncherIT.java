@@ -268,7 +268,8 @@ class LauncherIT {
                 echo 'java version "1.8.0_392"' >&2
                 """);
         assertTrue(java.toFile().setExecutable(true));
-        String old = "trivet: " + java + " is Java %s; install a JDK, 17 or newer, and set JAVA_HOME to its directory\n";
+        String old =
+                "trivet: " + java + " is Java %s; install a JDK, 17 or newer, and set JAVA_HOME to its directory\n";
         assertEquals(
                 old.formatted("1.8.0_392"),
                 checkout.run(environment, "bin/trivet").messages());

@@ -42,15 +42,16 @@ class ShellScriptIT {
         endpoint = "127.0.0.1:" + ports.get(0);
         Files.writeString(
                 directory.resolve("node.yaml"),
-                "members: [{id: node1, http: '" + endpoint + "', raft: '127.0.0.1:"
-                        + ports.get(1) + "'}]\nnode_id: node1\n");
+                "members: [{id: node1, http: '" + endpoint + "', raft: '127.0.0.1:" + ports.get(1)
+                        + "'}]\nnode_id: node1\n");
         ProcessBuilder builder = new ProcessBuilder(BIN + "/trivet", "server", "--config", "node.yaml")
                 .directory(directory.toFile())
                 .redirectOutput(directory.resolve("node.out").toFile())
                 .redirectError(directory.resolve("node.err").toFile());
         builder.environment().putAll(Map.of("TRIVET_BUILD", "never", "TRIVET_JAVA_OPTS", "-Xlog:gc"));
         node = builder.start();
-        bash("until trivet put k value; do kill -0 " + node.pid() + " || exit; done").checked();
+        bash("until trivet put k value; do kill -0 " + node.pid() + " || exit; done")
+                .checked();
     }
 
     @AfterAll
