@@ -9,6 +9,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * This process's side of {@code bin/jvm.sh}. A JVM that was started in another way has none of its properties, and runs as usual.
@@ -91,7 +92,7 @@ public final class Launcher {
 
     private static void follow(long pid) {
         try {
-            while (isAncestor(pid)) {
+            while (!hasLost(pid)) {
                 Thread.sleep(PAUSE_MILLIS);
             }
             Runtime.getRuntime().halt(KILLED);
@@ -100,15 +101,15 @@ public final class Launcher {
         }
     }
 
-    /** A killed process counts as alive until its parent asks for the exit code, but it loses its children at once. */
-    private static boolean isAncestor(long pid) {
-        for (Optional<ProcessHandle> parent = ProcessHandle.current().parent();
-                parent.isPresent();
-                parent = parent.get().parent()) {
-            if (parent.get().pid() == pid) {
-                return true;
-            }
-        }
-        return false;
+    /**
+     * A killed process counts as alive until its parent asks for the exit code, but it loses its children at once. A parent that cannot be
+     * seen proves nothing, as when descriptors are short.
+     */
+    private static boolean hasLost(long pid) {
+        Optional<ProcessHandle> parent = ProcessHandle.current().parent();
+        return parent.isPresent()
+                && Stream.iterate(parent, Optional::isPresent, each -> each.flatMap(ProcessHandle::parent))
+                        .flatMap(Optional::stream)
+                        .noneMatch(ancestor -> ancestor.pid() == pid);
     }
 }
