@@ -124,6 +124,12 @@ class ClusterCommandIT {
         checkout = Checkout.withPlayers(root);
         Process byHand = startByHand(checkout);
         cluster("start").checked();
+        for (String node :
+                List.of("node2", "node3")) { // the played curl does not wait until the launcher has found its JAR
+            String pid =
+                    Files.readString(root.resolve("data/run/" + node + ".pid")).strip();
+            awaitPlayer(checkout, node, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+        }
         Files.delete(root.resolve(file));
 
         assertSays(1, cause, cluster("wipe"));
@@ -292,12 +298,16 @@ class ClusterCommandIT {
                 .redirectErrorStream(true);
         builder.environment().putAll(checkout.environment());
         Process node = builder.start();
-        // The player prints nothing, and makes this last.
-        while (!Files.exists(checkout.root().resolve("data/node1/end"))) {
-            assertTrue(node.isAlive(), "the node has ended");
+        awaitPlayer(checkout, "node1", node.toHandle());
+        return node;
+    }
+
+    /** The player prints nothing, and makes this file last. */
+    private static void awaitPlayer(Checkout checkout, String node, ProcessHandle process) {
+        while (!Files.exists(checkout.root().resolve("data/" + node + "/end"))) {
+            assertTrue(process.isAlive(), "the node has ended");
             Thread.onSpinWait();
         }
-        return node;
     }
 
     private Tool cluster(String... arguments) {
