@@ -2,6 +2,7 @@ package io.trivet.server.cli;
 
 import io.trivet.server.ConfiguredFiles;
 import io.trivet.server.FatalExit;
+import io.trivet.server.LogConfiguration;
 import io.trivet.server.LogOutput;
 import io.trivet.server.Node;
 import io.trivet.server.cli.options.BaseCommand;
@@ -59,7 +60,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws ConfigException, TlsException {
-        NodeConfig nodeConfig = ConfigLoader.load(config, overrides);
+        NodeConfig nodeConfig = load();
         NodeSummary summary = new NodeSummary(config, nodeConfig);
         if (check) {
             checkTls("http.tls", nodeConfig.http().tls());
@@ -69,6 +70,15 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
             return ExitCode.OK.code();
         }
         return run(nodeConfig, summary, !requiresMembers || ConfigLoader.listsMembers(config, overrides));
+    }
+
+    private NodeConfig load() throws ConfigException {
+        try {
+            return ConfigLoader.load(config, overrides);
+        } catch (ConfigException e) {
+            Notifier.start().exits(String.valueOf(e.getMessage()));
+            throw e;
+        }
     }
 
     private static void checkTls(String section, NodeConfig.@Nullable Tls tls) throws TlsException {
@@ -82,6 +92,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         HeapGrowth.limit();
         LogOutput log = LogOutput.install();
         Journal.install();
+        LogConfiguration.fallBack();
         LoggerFactory.getLogger(ServerCommand.class).info("{}", summary.line());
         Notifier systemd = Notifier.start();
         FatalExit end = new FatalExit(log::drain, systemd::exits);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -213,7 +214,8 @@ public final class Endpoints {
 
     /** What to accept and to show where a node speaks TLS; null for what the JVM has. */
     public @Nullable SSLContext tls() {
-        boolean isInstalled = given(authorities) == null && areOfInstalledNode();
+        boolean isInstalled =
+                given(authorities) == null && given.isEmpty() && Objects.equals(config(), installed.file());
         return tls(isInstalled ? installed.authorities() : null, null, null);
     }
 

@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,12 +25,15 @@ public final class ServiceMounts {
      * A line of proc_pid_mountinfo(5).
      *
      * @param root the directory of the file system that is mounted
+     * @param options of the file system, which name the subvolume of Btrfs
      * @param isMadeReadOnly whether this mount is read-only, and its file system is not
      */
-    private record Mount(String device, Path root, Path point, boolean isMadeReadOnly) {
+    private record Mount(String device, Path root, Path point, String options, boolean isMadeReadOnly) {
         /** Whether this is a bind mount of the directory that it covers. */
         boolean isOnItself(Mount below) {
-            return device.equals(below.device) && root.equals(below.root.resolve(below.point.relativize(point)));
+            return device.equals(below.device)
+                    && options.equals(below.options)
+                    && root.equals(below.root.resolve(below.point.relativize(point)));
         }
     }
 
@@ -38,12 +42,16 @@ public final class ServiceMounts {
 
     ServiceMounts(String mountinfo, String fstab) {
         for (List<String> fields : table(mountinfo)) {
-            boolean isMadeReadOnly = fields.get(5).startsWith("ro")
-                    && fields.get(fields.size() - 1).startsWith("rw");
-            mounts.add(new Mount(fields.get(2), Path.of(fields.get(3)), Path.of(fields.get(4)), isMadeReadOnly));
+            String options = fields.get(fields.size() - 1);
+            boolean isMadeReadOnly = fields.get(5).startsWith("ro") && options.startsWith("rw");
+            mounts.add(
+                    new Mount(fields.get(2), Path.of(fields.get(3)), Path.of(fields.get(4)), options, isMadeReadOnly));
         }
         for (List<String> fields : table(fstab)) {
-            if (fields.size() > 1 && fields.get(1).startsWith("/")) {
+            // A directory that is bound on itself has the same files without that mount.
+            if (fields.size() > 1
+                    && fields.get(1).startsWith("/")
+                    && !Path.of(fields.get(0)).equals(Path.of(fields.get(1)))) {
                 expected.add(Path.of(fields.get(1)).normalize());
             }
         }
@@ -95,7 +103,8 @@ public final class ServiceMounts {
 
     private static String read(String file) {
         try {
-            return new String(Files.readAllBytes(Path.of(file)), System.getProperty("native.encoding"));
+            return new String(
+                    Files.readAllBytes(Path.of(file)), Charset.forName(System.getProperty("native.encoding")));
         } catch (IOException e) { // a machine need not have an fstab
             return "";
         }

@@ -29,6 +29,9 @@ class ServiceMountsTest {
             8 1 8:1 /m/missing /m/missing rw,relatime - ext4 /dev/sda1 rw
             9 1 8:1 /elsewhere /m/bound rw,relatime - ext4 /dev/sda1 rw
             10 1 8:33 / /m/failed ro,relatime - ext4 /dev/sdc1 ro,errors=remount-ro
+            11 1 8:1 /m/self /m/self rw,nosuid - ext4 /dev/sda1 rw
+            12 1 0:30 /@ /m/btrfs ro - btrfs /dev/sdf1 rw,subvolid=256,subvol=/@
+            13 12 0:30 /@/sub /m/btrfs/sub rw - btrfs /dev/sdf1 rw,subvolid=257,subvol=/@/sub
             """, """
             # /dev/sdz1 /m/lib ext4
             /dev/sda1 / ext4 defaults 0 1
@@ -37,11 +40,22 @@ class ServiceMountsTest {
             /dev/sdd1 /m/missing ext4 nofail
             /dev/sde1 /m/absent ext4 nofail
             /elsewhere /m/bound none bind
+            /m/self/ /m/self none bind,nosuid
+            /dev/sdf1 /m/btrfs/sub btrfs subvol=@/sub
             nonsense
             """);
 
     @ParameterizedTest
-    @ValueSource(strings = {"/m/lib", "/m/tmp/../lib/a", "/m/a disk/trivet", "/m/bound/a", "/m/failed/a"})
+    @ValueSource(
+            strings = {
+                "/m/lib",
+                "/m/tmp/../lib/a",
+                "/m/a disk/trivet",
+                "/m/bound/a",
+                "/m/failed/a",
+                "/m/self",
+                "/m/btrfs/sub"
+            })
     void when_theSandboxIsNoObstacle_then_theStartGoesOn(Path directory) {
         assertDoesNotThrow(() -> MOUNTS.checkData(directory));
     }
