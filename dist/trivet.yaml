@@ -1,5 +1,6 @@
-# One node of a Trivet cluster. The program's conf/reference.yaml explains every key, docs/install.md the way to a cluster.
-# Change the names and addresses, and remove the # before them. The service of the .deb waits for that; a node that is started
+# One node of a Trivet cluster. In the program's directory, which is /usr/lib/trivet with the .deb, conf/reference.yaml explains
+# every key, and docs/install.md the way to a cluster.
+# Change the names and addresses, and remove the # before them. The service of the .deb needs that; any other node that is started
 # without members forms a cluster of its own.
 
 data_dir: /var/lib/trivet

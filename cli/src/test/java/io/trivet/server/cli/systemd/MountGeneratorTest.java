@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code dist/trivet-mounts}. */
+/** {@code dist/trivet-generator}. */
 @Tag("gate")
 class MountGeneratorTest {
     static Stream<Arguments> configurations() {
@@ -32,7 +32,7 @@ class MountGeneratorTest {
     void when_dataDirIsWrittenInAnyUsualWay_then_theServiceRequiresItsMounts(
             String text, Charset charset, String expected, @TempDir Path folder) throws Exception {
         Path config = Files.writeString(folder.resolve("trivet.yaml"), text, charset);
-        ProcessBuilder generator = new ProcessBuilder("../dist/trivet-mounts", folder.toString());
+        ProcessBuilder generator = new ProcessBuilder("../dist/trivet-generator", folder.toString());
         generator.environment().put("TRIVET_CONFIG", config.toString());
 
         assertEquals(0, generator.start().waitFor());
