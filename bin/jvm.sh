@@ -40,7 +40,8 @@ jvm_failed() { fail "the JVM failed; check TRIVET_JAVA_OPTS, the memory limit an
 run_beside() {
   local free jvm signal signalled=yes interrupted=''
   find_free
-  eval "exec $free< <(echo)" # a command reads this line before it exits with 1
+  # A command reads this line before it exits with 1. The second way needs a temporary file before bash 5.1.
+  if [ -e /dev/fd/0 ]; then eval "exec $free< <(echo)"; else eval "exec $free<<< ''"; fi
   # Without job control, what runs in the background ignores Ctrl-C and Ctrl-\ unless it has had a trap for them (bash 4.4).
   (
     trap : INT QUIT

@@ -163,4 +163,16 @@ class ShellScriptIT {
                 wait $command
                 """.replace("SIGNAL", signal));
     }
+
+    @Test
+    void when_thereIsNoDevFd_then_theCodesAreTheSame() {
+        assertEnds(0, "value 0 1 70", """
+                touch null
+                unshare --map-root-user --mount bash -c '
+                  mount --bind /dev/null null && mount -t tmpfs none /dev && ln -s "$PWD/null" /dev/null || exit
+                  trivet get k; printf " $?"
+                  trivet get missing; printf " $?"
+                  TRIVET_JAVA_OPTS=-Xmx32m trivet get k; printf " $?"'
+                """);
+    }
 }
