@@ -38,7 +38,8 @@ jvm_failed() { fail "the JVM failed; check TRIVET_JAVA_OPTS, the memory limit an
 # run_beside JAVA ARGUMENT…: runs a JVM, passes on the signals that come, and sets code to its exit code, or to nothing if
 # the JVM itself has failed with 1.
 run_beside() {
-  local free jvm signal signalled=yes interrupted=''
+  local free jvm signal signalled=yes
+  interrupted=
   find_free
   # A command reads this line before it exits with 1. The second way needs a temporary file before bash 5.1.
   if [ -e /dev/fd/0 ]; then eval "exec $free< <(echo)"; else eval "exec $free<<< ''"; fi
@@ -50,11 +51,12 @@ run_beside() {
   jvm=$!
   # shellcheck disable=SC2064  # this signal and this process
   {
-    for signal in HUP INT QUIT TERM USR1 USR2 ALRM WINCH; do
+    for signal in HUP QUIT TERM USR1 USR2 ALRM WINCH; do
       trap "signalled=yes; kill -s $signal $jvm || true" "$signal"
     done
     if [ -n "$runs_others" ]; then # a JVM keeps SIGQUIT for itself
       trap "signalled=yes; kill -s VTALRM $jvm || true" QUIT
+      trap "signalled=yes interrupted=yes; kill -s INT $jvm || true" INT
     else # for any bash
       trap "signalled=yes interrupted=yes; kill -s TERM $jvm || true" INT
     fi
@@ -63,7 +65,14 @@ run_beside() {
     signalled='' code=0
     wait "$jvm" || code=$?
   done 2> /dev/null
-  [ "$code$interrupted" != 143yes ] || code=130
+  if [ -z "$runs_others" ] && [ "$code$interrupted" = 143yes ]; then code=130; fi
   [ "$code" -ne $((128 + 26)) ] || code=$((128 + 3)) # SIGVTALRM has ended it in place of SIGQUIT
   if [ "$code" -eq 1 ] && read -r -u "$free"; then code=''; fi
+}
+
+# Exits with the code of run_beside. After Ctrl-C the caller's shell goes on with its script, unless the signal kills this one.
+exit_as_jvm() {
+  trap - EXIT INT
+  [ "$code$interrupted" != 130yes ] || kill -s INT $$
+  exit "$code"
 }

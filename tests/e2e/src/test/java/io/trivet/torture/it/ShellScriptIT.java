@@ -175,4 +175,17 @@ class ShellScriptIT {
                   TRIVET_JAVA_OPTS=-Xmx32m trivet get k; printf " $?"'
                 """);
     }
+
+    /** Ctrl-C goes to the process group. A shell goes on if its command then exits, and is not killed by the signal. */
+    @ParameterizedTest
+    @ValueSource(strings = {"put loop @in", "lock loop -- cat in", "status --config in"})
+    void when_ctrlCInterruptsACommand_then_theLoopEnds(String command) {
+        assertEnds(130, "", """
+                cd "$(mktemp -d -p .)"; mkfifo in
+                setsid env --default-signal bash -c 'for _ in 1; do trivet COMMAND; echo went on; done' & shell=$!
+                exec 3> in
+                kill -INT -- -$shell
+                wait $shell
+                """.replace("COMMAND", command));
+    }
 }
