@@ -38,7 +38,7 @@ jvm_failed() { fail "the JVM failed; check TRIVET_JAVA_OPTS, the memory limit an
 # run_beside JAVA ARGUMENT…: runs a JVM, passes on the signals that come, and sets code to its exit code, or to nothing if
 # the JVM itself has failed with 1.
 run_beside() {
-  local free jvm signal signalled=yes
+  local free jvm signal signalled=yes quit=''
   interrupted=
   find_free
   # A command reads this line before it exits with 1. The second way needs a temporary file before bash 5.1.
@@ -55,7 +55,7 @@ run_beside() {
       trap "signalled=yes; kill -s $signal $jvm || true" "$signal"
     done
     if [ -n "$runs_others" ]; then # a JVM keeps SIGQUIT for itself
-      trap "signalled=yes; kill -s VTALRM $jvm || true" QUIT
+      trap "signalled=yes quit=yes; kill -s VTALRM $jvm || true" QUIT
       trap "signalled=yes interrupted=yes; kill -s INT $jvm || true" INT
     else # for any bash
       trap "signalled=yes interrupted=yes; kill -s TERM $jvm || true" INT
@@ -66,7 +66,7 @@ run_beside() {
     wait "$jvm" || code=$?
   done 2> /dev/null
   if [ -z "$runs_others" ] && [ "$code$interrupted" = 143yes ]; then code=130; fi
-  [ "$code" -ne $((128 + 26)) ] || code=$((128 + 3)) # SIGVTALRM has ended it in place of SIGQUIT
+  [ "$code$quit" != $((128 + 26))yes ] || code=$((128 + 3)) # SIGVTALRM has ended it in place of SIGQUIT
   if [ "$code" -eq 1 ] && read -r -u "$free"; then code=''; fi
 }
 

@@ -188,4 +188,9 @@ class ShellScriptIT {
                 wait $shell
                 """.replace("COMMAND", command));
     }
+
+    @Test
+    void when_aLocksCommandExitsWithTheCodeOfASignal_then_itIsKept() {
+        assertEnds(154, "", "trivet lock l -- sh -c 'exit 154'");
+    }
 }
