@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # root, name, failed and runs_others
+# shellcheck shell=bash disable=SC2154  # root, name, failed, runs_others and trivet_exported
 # How bin/trivet runs its JVM, so that scripts can trust standard output and the exit code. Launcher.java is the other side.
 #
 # A JVM prints logs, thread dumps and crash reports to descriptor 1. So that becomes standard error, and data gets another one.
@@ -22,7 +22,9 @@ exec_jvm() {
   local free
   find_free
   eval "exec $free>&1 1>&2"
-  exec "$1" "-Dtrivet.output=$free" "${@:2}"
+  set -- "$1" "-Dtrivet.output=$free" "${@:2}"
+  [ -z "${trivet_exported+set}" ] || local -x "${trivet_exported[@]}"
+  exec "$@"
 }
 
 # check_jvm JAVA ARGUMENT…: fails, with the JVM's reason, if it cannot start.

@@ -193,4 +193,13 @@ class ShellScriptIT {
     void when_aLocksCommandExitsWithTheCodeOfASignal_then_itIsKept() {
         assertEnds(154, "", "trivet lock l -- sh -c 'exit 154'");
     }
+
+    @Test
+    void when_theCallersVariablesHaveTheScriptsNames_then_theCommandGetsTheirValues() {
+        String names = "name root job command free program";
+        String export = "for each in " + names + "; do export $each=\"$each *\"; done; ";
+        String values = names.replace(" ", " *\n") + " *\n";
+        assertEnds(0, values, export + "trivet lock l -- printenv " + names);
+        assertEnds(0, values, export + "trivet edit k --editor 'printenv " + names + "; :'");
+    }
 }
