@@ -78,8 +78,9 @@ final class Program implements AutoCloseable {
         } catch (IOException e) { // there is no env
             return command;
         }
-        // The shell, as env takes a first word with an equals sign for a variable.
-        return concat(concat(UNBLOCKING, List.of("sh", "-c", "exec \"$@\"", "sh")), command);
+        // env takes such a first word for a variable or an option. Only then the shell, which may drop variables such as a.b.
+        boolean needsShell = command.get(0).contains("=") || command.get(0).startsWith("-");
+        return concat(UNBLOCKING, needsShell ? concat(List.of("sh", "-c", "exec \"$@\"", "sh"), command) : command);
     }
 
     private static List<String> concat(List<String> first, List<String> second) {

@@ -202,4 +202,10 @@ class ShellScriptIT {
         assertEnds(0, values, export + "trivet lock l -- printenv " + names);
         assertEnds(0, values, export + "trivet edit k --editor 'printenv " + names + "; :'");
     }
+
+    @Test
+    void when_variablesHaveNamesThatAShellDrops_then_aLocksCommandGetsThem() {
+        assertEnds(0, "1\n", "f() { printenv a.b; }; export -f f; env a.b=1 trivet lock l -- bash -c f");
+        assertEnds(0, "2\n", "echo 'echo 2' > a=b; chmod +x a=b; trivet lock l -- ./a=b");
+    }
 }
