@@ -40,7 +40,7 @@ jvm_failed() { fail "the JVM failed; check TRIVET_JAVA_OPTS, the memory limit an
 # run_beside JAVA ARGUMENT…: runs a JVM, passes on the signals that come, and sets code to its exit code, or to nothing if
 # the JVM itself has failed with 1.
 run_beside() {
-  local free jvm signal signalled=yes quit=''
+  local free jvm signal quit=''
   interrupted=
   find_free
   # A command reads this line before it exits with 1. The second way needs a temporary file before bash 5.1.
@@ -53,24 +53,29 @@ run_beside() {
   jvm=$!
   # shellcheck disable=SC2064  # this signal and this process
   {
-    for signal in HUP QUIT TERM USR1 USR2 ALRM WINCH; do
-      trap "signalled=yes; kill -s $signal $jvm || true" "$signal"
+    # Bash may lose the JVM's code if a trap comes just as it exits. So only a lock's command gets the frequent SIGWINCH.
+    for signal in HUP QUIT TERM USR1 USR2 ALRM ${runs_others:+WINCH}; do
+      trap "kill -s $signal $jvm || true" "$signal"
     done
     if [ -n "$runs_others" ]; then # a JVM keeps SIGQUIT for itself
-      trap "signalled=yes quit=yes; kill -s VTALRM $jvm || true" QUIT
-      trap "signalled=yes interrupted=yes; kill -s INT $jvm || true" INT
+      trap "quit=yes; kill -s VTALRM $jvm || true" QUIT
+      trap "interrupted=yes; kill -s INT $jvm || true" INT
     else # for any bash
-      trap "signalled=yes interrupted=yes; kill -s TERM $jvm || true" INT
+      trap "interrupted=yes; kill -s TERM $jvm || true" INT
     fi
   }
-  while [ -n "$signalled" ]; do # which ends wait, but not the JVM
-    signalled='' code=0
-    wait "$jvm" || code=$?
-  done 2> /dev/null
+  { # A trap ends wait too, with a code above 128.
+    wait_for "$jvm"
+    while [ "$code" -gt 128 ] && kill -0 "$jvm"; do wait_for "$jvm"; done
+    trap '' HUP INT QUIT TERM USR1 USR2 ALRM WINCH
+    [ "$code" -le 128 ] || wait_for "$jvm"
+  } 2> /dev/null
   if [ -z "$runs_others" ] && [ "$code$interrupted" = 143yes ]; then code=130; fi
   [ "$code$quit" != $((128 + 26))yes ] || code=$((128 + 3)) # SIGVTALRM has ended it in place of SIGQUIT
   if [ "$code" -eq 1 ] && read -r -u "$free"; then code=''; fi
 }
+
+wait_for() { wait "$1" && code=0 || code=$?; }
 
 # Exits with the code of run_beside. After Ctrl-C the caller's shell goes on with its script, unless the signal kills this one.
 exit_as_jvm() {

@@ -208,4 +208,15 @@ class ShellScriptIT {
         assertEnds(0, "1\n", "f() { printenv a.b; }; export -f f; env a.b=1 trivet lock l -- bash -c f");
         assertEnds(0, "2\n", "echo 'echo 2' > a=b; chmod +x a=b; trivet lock l -- ./a=b");
     }
+
+    @Test
+    void when_theTerminalIsResizedAsACommandEnds_then_itsCodeIsKept() {
+        assertEnds(0, "", """
+                for _ in 1 2 3; do
+                  trivet put resized v & command=$!
+                  while kill -WINCH $command; do :; done
+                  wait $command || exit
+                done
+                """);
+    }
 }
