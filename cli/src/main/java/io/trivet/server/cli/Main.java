@@ -164,6 +164,11 @@ public final class Main extends CommandGroup {
     /** Says what is wrong with the command line. All that a command understands would push that off the screen. */
     private static int explain(CommandLine.ParameterException mistake) {
         CommandLine command = mistake.getCommandLine();
+        for (CommandLine above = command.getParent(); above != null; above = above.getParent()) {
+            if (!above.getUnmatchedArguments().isEmpty()) { // the first mistake, as in: help put
+                return explain(new CommandLine.UnmatchedArgumentException(above, above.getUnmatchedArguments()));
+            }
+        }
         PrintWriter err = command.getErr();
         String unknown = command.getUnmatchedArguments().stream().findFirst().orElse("");
         if (!command.getSubcommands().isEmpty()

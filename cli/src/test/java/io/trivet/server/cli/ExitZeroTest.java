@@ -60,6 +60,13 @@ class ExitZeroTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"help put", "help get k", "help member add"})
+    void when_anUnknownWordComesBeforeACommand_then_theMessageNamesIt(String line) {
+        assertEquals(2, run(line));
+        assertTrue(err.toString().startsWith("there is no command 'help'"), err::toString);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"-h", "-V", "put -h", "get --version", "--help get", "member add --ca x --help"})
     void when_onlyHelpIsAskedFor_then_itIsPrinted(String line) {
         assertEquals(0, run(line), err::toString);

@@ -78,7 +78,8 @@ final class Program implements AutoCloseable {
         } catch (IOException e) { // there is no env
             return command;
         }
-        // env takes such a first word for a variable or an option. Only then the shell, which may drop variables such as a.b.
+        // env takes such a first word for a variable or an option. Only then the shell, which may drop variables such
+        // as a.b.
         boolean needsShell = command.get(0).contains("=") || command.get(0).startsWith("-");
         return concat(UNBLOCKING, needsShell ? concat(List.of("sh", "-c", "exec \"$@\"", "sh"), command) : command);
     }
