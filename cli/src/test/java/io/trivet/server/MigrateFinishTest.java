@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.AlarmMember;
 import io.trivet.etcd.AlarmResponse;
 import io.trivet.etcd.AlarmType;
+import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.LeaseLeasesResponse;
 import io.trivet.etcd.LeaseStatus;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
@@ -137,6 +138,22 @@ class MigrateFinishTest {
     void when_noOtherMemberResponds_then_itSaysSo() throws Exception {
         advertise("http://127.0.0.1:" + FreePorts.some(1).get(0));
         assertTrue(move.finishEqual().contains("no second member of etcd responds"));
+    }
+
+    @Test
+    void when_aMemberIsOnlyAdvertised_then_itGetsNoPassword() throws Exception {
+        AtomicInteger logins = new AtomicInteger();
+        try (Relay second = secondMember(page -> {})) {
+            second.onRequest("Authenticate", AuthenticateRequest.getDefaultInstance(), login -> {
+                logins.incrementAndGet();
+                return login;
+            });
+            Move.Run following = move.start("--from-user=root:r");
+            following.awaitOutput("all records are copied");
+            assertEquals(0, logins.get());
+            following.awaitOutput("name all members with --from");
+            move.finish("--from-user=root:r", "--from=" + second.url()).exits(0, "on two members");
+        }
     }
 
     private void requireNoticed(String words, String path, String body) throws Exception {

@@ -55,13 +55,14 @@ final class Witness implements AutoCloseable {
         return null;
     }
 
-    /** Those of the command line first. An advertised one must have the same scheme: a password may go to it. */
+    /** Those of the command line first. No other host may get a password, or the client certificate that TLS would present. */
     private Set<URI> addresses(List<Member> others) {
         Set<URI> nodes = new LinkedHashSet<>(peer.nodes());
-        for (Member member : others) {
+        boolean isAnonymous = peer.login() == null && etcd.node().getScheme().equals("http");
+        for (Member member : isAnonymous ? others : List.<Member>of()) {
             for (String url : member.getClientURLsList()) {
                 URI node = parse(url);
-                if (node != null && node.getScheme().equals(etcd.node().getScheme())) {
+                if (node != null && node.getScheme().equals("http")) {
                     nodes.add(node);
                 }
             }
