@@ -244,6 +244,13 @@ class MigrateFinishTest {
     }
 
     @Test
+    void when_aTrialWasDeleted_then_theEmptyClusterIsNotCalledFinished() throws Exception {
+        move.finishEqual();
+        Move.call(move.node, "kv/deleterange", "{'key':'AA==','range_end':'AA=='}");
+        move.finish().exits(9, "above etcd's");
+    }
+
+    @Test
     void when_itIsRepeatedAfterAuthenticationCameAlong_then_etcdsUserServes() throws Exception {
         Move.call(move.etcd, "auth/user/add", "{'name':'root','password':'r'}");
         Move.call(move.etcd, "auth/user/grant", "{'user':'root','role':'root'}");

@@ -20,9 +20,9 @@ final class Finished {
         return !cluster.hasSource() && cluster.getFinishedAt() > 0;
     }
 
-    /** Whether the cluster is empty again, and etcd has something new for it. */
-    boolean allowsAnother(Reads etcd, long etcdKeys) {
-        return cluster.getKeys() == 0 && etcdKeys > 0 && etcd.newest() > cluster.getFinishedAt();
+    /** Whether the cluster is empty again, and etcd has something for it. */
+    boolean allowsAnother(long etcdKeys) {
+        return cluster.getKeys() == 0 && etcdKeys > 0;
     }
 
     /** etcd is stopped after a migration, so its absence is no failure. */

@@ -156,7 +156,7 @@ public final class MigrateCommand extends ClusterCommand {
         }
         if (etcd.clusterId() == target.reads().clusterId()) {
             throw CallException.refused("--from and --endpoint name the same cluster");
-        } else if (!Finished.is(status) || finished.allowsAnother(etcd, keys)) {
+        } else if (!Finished.is(status) || finished.allowsAnother(keys)) {
             return false;
         }
         finished.report(etcd);
