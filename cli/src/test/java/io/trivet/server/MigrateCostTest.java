@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.StatusResponse;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.junit.jupiter.api.AfterEach;
@@ -62,8 +64,7 @@ class MigrateCostTest {
         assertEquals(32, most.get());
     }
 
-    @Test
-    void when_aLargeEtcdIsFarAhead_then_noWatchCatchesUp() throws Exception {
+    private void seemLarge() {
         move.toEtcd.onResponse(
                 "Status",
                 StatusResponse.getDefaultInstance(),
@@ -71,12 +72,46 @@ class MigrateCostTest {
                         .setDbSize(1 << 30)
                         .setDbSizeInUse(1 << 30)
                         .build());
+    }
+
+    @Test
+    void when_aLargeEtcdIsFarAhead_then_noWatchCatchesUp() throws Exception {
+        seemLarge();
         move.follow().stop();
         putMany(100);
         watches.clear();
         String output = move.finishEqual();
         assertTrue(watches.stream().allMatch(watch -> watch.getStartRevision() > 100), watches::toString);
         assertTrue(output.contains("not copied: etcd's history up to revision 106"), output);
+    }
+
+    @Test
+    void when_manyLeasesExpireDuringTheComparison_then_nothingIsCopiedAgain() throws Exception {
+        seemLarge();
+        int leases = 40;
+        for (int id = 1; id <= leases; id++) {
+            Move.call(move.etcd, "lease/grant", "{'ID':" + id + ",'TTL':600}");
+            Move.call(move.etcd, "kv/put", "{'key':'" + (1000 + id) + "','lease':" + id + "}");
+        }
+        move.follow().stop();
+        // Each lease is due, so its revocation passes for an expiry. A new term excuses any later deadline.
+        AtomicInteger term = new AtomicInteger();
+        move.toEtcd.onResponse("LeaseTimeToLive", LeaseTimeToLiveResponse.getDefaultInstance(), lease -> {
+            LeaseTimeToLiveResponse.Builder due = lease.toBuilder().setTTL(0);
+            due.getHeaderBuilder().setRaftTerm(term.incrementAndGet());
+            return due.build();
+        });
+        AtomicBoolean haveExpired = new AtomicBoolean();
+        move.toNode.onRequest("Step", MigrationRequest.getDefaultInstance(), step -> {
+            if (!haveExpired.getAndSet(true)) {
+                for (int id = 1; id <= leases; id++) {
+                    Move.call(move.etcd, "lease/revoke", "{'ID':" + id + "}");
+                }
+            }
+            return step;
+        });
+        String output = move.finishEqual();
+        assertFalse(output.contains("copying what differs"), output);
     }
 
     @Test

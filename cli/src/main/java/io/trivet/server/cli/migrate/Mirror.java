@@ -161,6 +161,7 @@ final class Mirror implements AutoCloseable {
                 screen.expect(etcd.count(status.getPosition().getNextKey()));
             }
             position = status.getPosition();
+            changes.keepAfter(own); // the next step may come after a comparison, when etcd is far ahead
             return;
         } else if (status.hasSource()) {
             screen.say("etcd has compacted revision " + own + ": copying what differs");
