@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.StatusResponse;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
@@ -60,8 +61,27 @@ class MigrateCostTest {
             }
             return request;
         });
-        move.finishEqual();
+        move.follow();
         assertEquals(32, most.get());
+    }
+
+    /** Clients are down meanwhile, and each request takes a round trip. */
+    @Test
+    void when_recordsAreCompared_then_aRequestAsksForAsManyAsAreKnownToBeSmall() throws Exception {
+        putMany(150);
+        for (int i = 0; i < 20; i++) {
+            move.put("n" + i, "x".repeat(1 << 20));
+        }
+        move.follow().stop();
+        List<Integer> keys = new CopyOnWriteArrayList<>();
+        move.toEtcd.onResponse("Range", RangeResponse.getDefaultInstance(), page -> {
+            if (page.getKvsCount() > 0) {
+                keys.add(page.getKvsCount());
+            }
+            return page;
+        });
+        move.finishEqual();
+        assertEquals(155 + 8, keys.get(0), keys::toString);
     }
 
     private void seemLarge() {

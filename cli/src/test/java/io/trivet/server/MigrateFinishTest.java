@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code trivet migrate --finish} must notice before it opens the cluster, and what it says afterwards. */
 @Tag("release:commands")
@@ -91,6 +93,24 @@ class MigrateFinishTest {
         raise(AlarmType.NONE);
         before(MigrationRequest::hasFinish, () -> raise(AlarmType.CORRUPT));
         move.finish().exits(9, "the migration is finished, but etcd has a CORRUPT alarm");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k0", "k3", "lock"})
+    void when_theCopyLacksARecord_then_theComparisonFindsIt(String key) throws Exception {
+        move.toNode.onRequest("Step", MigrationRequest.getDefaultInstance(), step -> step.hasCopy()
+                ? step.toBuilder()
+                        .setCopy(step.getCopy().toBuilder()
+                                .clearRecords()
+                                .addAllRecords(step.getCopy().getRecordsList().stream()
+                                        .filter(record -> !record.getKey().toStringUtf8().equals(key))
+                                        .toList()))
+                        .build()
+                : step);
+        move.put("k1", "later"); // the last revisions are followed, not copied
+        move.put("k1", "last");
+        move.finish().exits(9, "the key '" + key + "' differs");
+        assertFalse(move.isOpen());
     }
 
     private void advertise(String url) {

@@ -79,14 +79,15 @@ final class Comparison {
     }
 
     private boolean comparePage(ByteString start) throws CallException, EndedException, InterruptedException {
-        RangeResponse theirs = etcd.page(start, null, revision);
+        RangeResponse ours = Pages.head(cluster.page(start, null, revision));
+        RangeResponse theirs = etcd.pageLike(ours, start, revision);
         long member = etcd.member();
-        Difference page = Difference.read(theirs, cluster, start, revision, mirror.maxKeyBytes());
+        Difference page = Difference.of(theirs, ours);
         Reads second = witness.find();
         isWitnessed &= second != null;
         ByteString end = page.next();
         if (second != null) {
-            Difference between = Difference.of(theirs, second.page(start, Pages.next(theirs), revision));
+            Difference between = Difference.of(theirs, second.pageLike(ours, start, revision));
             if (!between.records().isEmpty()) {
                 throw membersDiffer(
                         member, second, RecordLimits.name(between.records().get(0)) + " at revision " + revision);

@@ -23,16 +23,15 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
     /**
      * Reads the cluster's side of a page of etcd. The records fit into a step.
      *
-     * @param revision of the cluster; 0 for the newest
      * @param maxKeyBytes of the cluster, which refuses much longer bounds
      */
-    static Difference read(RangeResponse theirs, Reads cluster, ByteString start, long revision, int maxKeyBytes)
+    static Difference read(RangeResponse theirs, Reads cluster, ByteString start, int maxKeyBytes)
             throws CallException, InterruptedException {
         ByteString end = Pages.next(theirs);
         return of(
                 theirs,
                 cluster.page(
-                        shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), revision));
+                        shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), 0));
     }
 
     /** A bound that divides keys of that length in the same way. */
@@ -42,7 +41,7 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
                 : bound.substring(0, maxKeyBytes).concat(Reads.ZERO);
     }
 
-    /** @param ours has no key behind the end of theirs */
+    /** Of two pages with one start, as far as both reach. */
     static Difference of(RangeResponse theirs, RangeResponse ours) {
         ByteString end = earlier(Pages.next(ours), Pages.next(theirs));
         NavigableMap<ByteString, KeyValue> differing = new TreeMap<>(ORDER);

@@ -80,11 +80,6 @@ final class Mirror implements AutoCloseable {
         return hasBegun;
     }
 
-    /** The cluster's limit. */
-    int maxKeyBytes() {
-        return limits.maxKeyBytes();
-    }
-
     /** How many the cluster has done for this command. */
     long steps() {
         return steps;
@@ -230,7 +225,7 @@ final class Mirror implements AutoCloseable {
         Difference page;
         try {
             RangeResponse theirs = etcd.page(from.getNextKey(), null, from.getRevision());
-            page = Difference.read(theirs, target.reads(), from.getNextKey(), 0, maxKeyBytes());
+            page = Difference.read(theirs, target.reads(), from.getNextKey(), limits.maxKeyBytes());
         } catch (CallException e) {
             if (e.kind() != Kind.COMPACTED || etcd.revision() <= from.getRevision()) {
                 throw e;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>etcd loads every value up to a request's limit, even with {@code keys_only}, and tells no size beforehand. So only a small limit
  * bounds its memory, and a page takes many requests. For each of them etcd also walks its index over the whole range, whatever the
  * limit. So each request gets a narrow range, which is found with {@code count_only}: that loads no values.
+ * A copy of the records tells their sizes, so {@link #readLike} needs only one request.
  */
 final class Pages {
     /** How many values, or revisions, etcd is made to load at once. */
@@ -25,6 +26,7 @@ final class Pages {
 
     private static final int PAGE_BYTES = 2 << 20;
     private static final int PAGE_KEYS = 2_000;
+    private static final int MAX_KNOWN_BYTES = 8 << 20;
     private static final int NARROW_KEYS = 2_048;
     private static final int MAX_PREFIX_BYTES = 4_096;
 
@@ -84,6 +86,38 @@ final class Pages {
             from = next;
         }
         return page.setMore(true).build();
+    }
+
+    /** The first records of a page: as many as {@link #readLike} may be given. */
+    static RangeResponse head(RangeResponse page) {
+        long bytes = 0;
+        for (int keys = 1; keys < page.getKvsCount(); keys++) {
+            bytes += page.getKvs(keys - 1).getSerializedSize();
+            if (bytes >= MAX_KNOWN_BYTES) {
+                return RangeResponse.newBuilder()
+                        .addAllKvs(page.getKvsList().subList(0, keys))
+                        .setMore(true)
+                        .build();
+            }
+        }
+        return page;
+    }
+
+    /**
+     * The first records of the range that a copy's page covers, and whether that range has more.
+     *
+     * @param copy begins at the start, and is expected to be equal
+     */
+    RangeResponse readLike(RangeResponse copy, ByteString start, long revision)
+            throws CallException, InterruptedException {
+        try {
+            return source.range(request(start, next(copy), revision).setLimit(copy.getKvsCount() + 1L));
+        } catch (CallException e) {
+            if (e.kind() != Kind.TOO_LARGE) {
+                throw e;
+            }
+            return read(start, next(copy), revision);
+        }
     }
 
     /** @param end null for none */

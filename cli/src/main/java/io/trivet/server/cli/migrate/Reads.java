@@ -108,6 +108,12 @@ final class Reads {
         return pages.read(start, end, revision);
     }
 
+    /** See {@link Pages#readLike}. */
+    RangeResponse pageLike(RangeResponse copy, ByteString start, long revision)
+            throws CallException, InterruptedException {
+        return pages.readLike(copy, start, revision);
+    }
+
     /** A member that has a revision serves it without its leader. After a change of the member, the next may lack it yet. */
     private RangeResponse rangeOfPage(RangeRequest.Builder request) throws CallException, InterruptedException {
         boolean isThere = request.getRevision() > 0 && request.getRevision() <= newest;
