@@ -171,6 +171,24 @@ class MigrateCostTest {
         following.awaitOutput("etcd writes faster than the cluster follows");
     }
 
+    /** A change of etcd's leader fails the reads that wait for it, and no watch. */
+    @Test
+    void when_aReadOfEtcdFails_then_theWatchStaysOpen() throws Exception {
+        Move.Run following = move.follow();
+        watches.clear();
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        move.toEtcd.onRequest("Range", RangeRequest.getDefaultInstance(), request -> {
+            if (!hasFailed.getAndSet(true)) {
+                throw new IllegalStateException("leader changed");
+            }
+            return request;
+        });
+        following.awaitOutput("trying again");
+        putMany(5);
+        Poll.until(move::isEqual);
+        assertEquals(List.of(), watches);
+    }
+
     @Test
     void when_stepsMustBeRepeated_then_theWatchStaysOpen() throws Exception {
         move.follow();

@@ -263,9 +263,12 @@ final class Connection implements AutoCloseable {
                 .build();
     }
 
-    /** A new channel connects at once, where one that has failed would wait. */
+    /** A new channel connects at once, where one that has failed would wait. A stream of the old one goes on until it fails or is closed. */
     private void turn() {
-        close();
+        if (channel != null) {
+            channel.shutdown();
+            channel = null;
+        }
         current = (current + 1) % peer.nodes().size();
     }
 
