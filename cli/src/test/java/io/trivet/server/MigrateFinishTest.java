@@ -264,6 +264,13 @@ class MigrateFinishTest {
     }
 
     @Test
+    void when_aClientHasDeletedSince_then_aRepeatNamesTheKey() throws Exception {
+        move.finishEqual();
+        move.etcd.send("DELETE", "/v1/kv/k2", null);
+        move.finish().exits(9, "the key 'k2' is deleted");
+    }
+
+    @Test
     void when_aTrialWasDeleted_then_theEmptyClusterIsNotCalledFinished() throws Exception {
         move.finishEqual();
         Move.call(move.node, "kv/deleterange", "{'key':'AA==','range_end':'AA=='}");

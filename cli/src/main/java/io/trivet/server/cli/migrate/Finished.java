@@ -37,25 +37,44 @@ final class Finished {
         if (newest < cluster.getFinishedAt()) {
             throw refusal("this etcd is only at revision " + newest + ". Another etcd needs a new cluster");
         } else if (newest > cluster.getFinishedAt()) {
-            requireNoLaterRecord(etcd);
+            requireNoLaterRecord(etcd, newest);
+            if (etcd.has(cluster.getFinishedAt())) {
+                requireOnlyExpiries(etcd, newest);
+            }
             screen.warn("etcd has deleted records since, up to revision " + newest
                     + ", as it does when leases expire; the cluster has not followed that");
         }
         say();
     }
 
-    private void requireNoLaterRecord(Reads etcd) throws CallException, InterruptedException {
+    private void requireNoLaterRecord(Reads etcd, long newest) throws CallException, InterruptedException {
         for (ByteString start = ByteString.EMPTY; start != null; ) {
-            RangeResponse page = etcd.page(start, null, etcd.newest());
+            RangeResponse page = etcd.page(start, null, newest);
             for (KeyValue record : page.getKvsList()) {
                 if (record.getModRevision() > cluster.getFinishedAt()) {
-                    throw refusal("the cluster lacks later writes to this etcd: " + RecordLimits.name(record)
-                            + " has changed at revision " + record.getModRevision()
-                            + ". Point its writer at the cluster, and repeat the write there");
+                    throw lacks(record, "has changed at revision " + record.getModRevision());
                 }
             }
             start = Pages.next(page);
         }
+    }
+
+    private void requireOnlyExpiries(Reads etcd, long newest) throws CallException, InterruptedException {
+        for (ByteString start = ByteString.EMPTY; start != null; ) {
+            RangeResponse then = etcd.page(start, null, cluster.getFinishedAt());
+            Difference deleted = Difference.of(then, etcd.page(start, Pages.next(then), newest));
+            for (KeyValue record : deleted.records()) {
+                if (record.getLease() == 0) {
+                    throw lacks(record, "is deleted");
+                }
+            }
+            start = deleted.next();
+        }
+    }
+
+    private CallException lacks(KeyValue record, String change) {
+        return refusal("the cluster lacks later writes to this etcd: " + RecordLimits.name(record) + " " + change
+                + ". Point its writer at the cluster, and repeat the write there");
     }
 
     private void say() {
