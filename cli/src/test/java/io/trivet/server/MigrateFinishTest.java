@@ -98,15 +98,20 @@ class MigrateFinishTest {
     @ParameterizedTest
     @ValueSource(strings = {"k0", "k3", "lock"})
     void when_theCopyLacksARecord_then_theComparisonFindsIt(String key) throws Exception {
-        move.toNode.onRequest("Step", MigrationRequest.getDefaultInstance(), step -> step.hasCopy()
-                ? step.toBuilder()
-                        .setCopy(step.getCopy().toBuilder()
-                                .clearRecords()
-                                .addAllRecords(step.getCopy().getRecordsList().stream()
-                                        .filter(record -> !record.getKey().toStringUtf8().equals(key))
-                                        .toList()))
-                        .build()
-                : step);
+        move.toNode.onRequest(
+                "Step",
+                MigrationRequest.getDefaultInstance(),
+                step -> step.hasCopy()
+                        ? step.toBuilder()
+                                .setCopy(step.getCopy().toBuilder()
+                                        .clearRecords()
+                                        .addAllRecords(step.getCopy().getRecordsList().stream()
+                                                .filter(record -> !record.getKey()
+                                                        .toStringUtf8()
+                                                        .equals(key))
+                                                .toList()))
+                                .build()
+                        : step);
         move.put("k1", "later"); // the last revisions are followed, not copied
         move.put("k1", "last");
         move.finish().exits(9, "the key '" + key + "' differs");
