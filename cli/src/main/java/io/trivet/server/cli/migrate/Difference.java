@@ -30,8 +30,7 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
         ByteString end = Pages.next(theirs);
         return of(
                 theirs,
-                cluster.page(
-                        shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), 0));
+                cluster.page(shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), 0));
     }
 
     /** A bound that divides keys of that length in the same way. */
@@ -55,8 +54,8 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
         List<KeyValue> records = new ArrayList<>();
         long bytes = 0;
         for (KeyValue record : (end == null ? differing : differing.headMap(end)).values()) {
-            bytes += Mirror.bytes(record);
-            if (bytes > Mirror.STEP_BYTES + Mirror.STEP_BYTES / 2 && !records.isEmpty()) {
+            bytes += Steps.bytes(record);
+            if (bytes > Steps.BYTES + Steps.BYTES / 2 && !records.isEmpty()) {
                 end = record.getKey();
                 break;
             }

@@ -89,7 +89,7 @@ final class LeaseCopy {
     static String suspects(List<KeyValue> records) {
         Map<Long, Long> bytes = records.stream()
                 .filter(record -> record.getLease() != 0)
-                .collect(Collectors.groupingBy(KeyValue::getLease, Collectors.summingLong(Mirror::bytes)));
+                .collect(Collectors.groupingBy(KeyValue::getLease, Collectors.summingLong(Steps::bytes)));
         return bytes.entrySet().stream()
                 .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
                 .limit(NAMED_LEASES)

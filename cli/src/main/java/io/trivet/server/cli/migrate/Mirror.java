@@ -6,11 +6,9 @@ import io.trivet.etcd.Event;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.MigrationPosition;
 import io.trivet.etcd.MigrationRequest;
-import io.trivet.etcd.MigrationResponse.Result;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.server.cli.migrate.CallException.Kind;
-import io.trivet.server.http.migration.MigrationCalls;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.storage.Migration;
 import java.time.Duration;
@@ -21,13 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the cluster equal to etcd, one {@link #step} at a time. */
 final class Mirror implements AutoCloseable {
-    static final int STEP_BYTES = 2 << 20;
-
     private static final int STEP_REVISIONS = 2_000;
     private static final int STEP_DELETIONS = 1_000;
-
-    /** A step has room for this beside the revisions that it has already. */
-    private static final int MAX_REVISION_BYTES = MigrationCalls.MAX_STEP_BYTES - STEP_BYTES - (1 << 20);
 
     /**
      * A copy stays so far behind etcd. It ends with the first of these revisions, so a client that has listed a part of the keys finds its
@@ -39,15 +32,10 @@ final class Mirror implements AutoCloseable {
 
     private final Reads etcd;
     private final Target target;
-    private final LeaseCopy leases;
+    private final Steps steps;
     private final Screen screen;
     private final Changes changes;
-    private RecordLimits limits = RecordLimits.HIGHEST;
     private boolean hasBegun;
-    private long steps;
-
-    /** Null when the cluster must be asked for it. */
-    private @Nullable MigrationPosition position;
 
     /** Whether the running copy began without records that have a lease. */
     private boolean hasEmptiedLeases;
@@ -65,14 +53,9 @@ final class Mirror implements AutoCloseable {
     Mirror(Reads etcd, Target target, LeaseCopy leases, Screen screen) {
         this.etcd = etcd;
         this.target = target;
-        this.leases = leases;
+        this.steps = new Steps(etcd, target, leases);
         this.screen = screen;
         this.changes = new Changes(etcd);
-    }
-
-    /** At most what a record takes of a step, on the wire and in the log. */
-    static int bytes(KeyValue record) {
-        return 64 + record.getKey().size() + record.getValue().size();
     }
 
     /** Whether the cluster is known to have been closed for writes. */
@@ -82,26 +65,27 @@ final class Mirror implements AutoCloseable {
 
     /** How many the cluster has done for this command. */
     long steps() {
-        return steps;
+        return steps.done();
     }
 
-    /** The revision at which the cluster has all keys; 0 while it has not, or that is not known. */
+    /** See {@link Steps#revision}. */
     long revision() {
-        return position == null || position.hasNextKey() ? 0 : position.getRevision();
+        return steps.revision();
     }
 
     /** Does a bounded piece of work. With nothing to do, it waits a moment for etcd's next change. */
     void step() throws CallException, EndedException, InterruptedException {
+        MigrationPosition here = steps.position();
         try {
-            if (position == null) {
+            if (here == null) {
                 resume();
-            } else if (position.hasNextKey()) {
-                copy(position);
+            } else if (here.hasNextKey()) {
+                copy(here);
             } else {
-                follow(position);
+                follow(here);
             }
         } catch (CallException e) {
-            MigrationPosition stuck = position;
+            MigrationPosition stuck = steps.position();
             forget();
             if (e.isFinal() || e.kind() == Kind.UNAVAILABLE) {
                 throw e;
@@ -119,7 +103,7 @@ final class Mirror implements AutoCloseable {
 
     /** Has the next step ask the cluster where it is. */
     void forget() {
-        position = null;
+        steps.setPosition(null);
     }
 
     /** Checks that the cluster can take this etcd, and changes nothing. */
@@ -144,7 +128,7 @@ final class Mirror implements AutoCloseable {
                             + ", and revisions never go back; start it with empty data directories, or write to etcd until it is higher");
         }
         hasBegun |= status.hasSource();
-        limits = new RecordLimits(status.getMaxKeyBytes(), status.getMaxValueBytes());
+        steps.setLimits(new RecordLimits(status.getMaxKeyBytes(), status.getMaxValueBytes()));
         return status;
     }
 
@@ -155,7 +139,7 @@ final class Mirror implements AutoCloseable {
             if (status.getPosition().hasNextKey() && !changes.hasAfter(own)) {
                 screen.expect(etcd.count(status.getPosition().getNextKey()));
             }
-            position = status.getPosition();
+            steps.setPosition(status.getPosition());
             changes.keepAfter(own); // the next step may come after a comparison, when etcd is far ahead
             return;
         } else if (status.hasSource()) {
@@ -193,13 +177,14 @@ final class Mirror implements AutoCloseable {
                     .map(record -> KeyValue.newBuilder().setKey(record.getKey()).build())
                     .toList();
             for (List<KeyValue> step : Lists.partition(deletions, STEP_DELETIONS)) {
-                if (position == null || !sendCopy(position, position, step)) {
+                MigrationPosition here = steps.position();
+                if (here == null || !steps.sendCopy(here, here, step)) {
                     return;
                 }
             }
             start = Pages.next(page);
         }
-        hasEmptiedLeases = position != null;
+        hasEmptiedLeases = steps.position() != null;
     }
 
     private void begin(long revision) throws CallException, InterruptedException {
@@ -208,7 +193,7 @@ final class Mirror implements AutoCloseable {
         screen.expect(etcd.count(ByteString.EMPTY));
         hasEmptiedLeases = false;
         boolean isDone =
-                send(MigrationRequest.newBuilder().setBegin(revision), List.of(), at(revision, ByteString.EMPTY));
+                steps.send(MigrationRequest.newBuilder().setBegin(revision), List.of(), at(revision, ByteString.EMPTY));
         if (isDone && !hasBegun) {
             screen.say("the cluster takes no writes until the migration is finished");
             hasBegun = true;
@@ -220,12 +205,12 @@ final class Mirror implements AutoCloseable {
                 && !advance(here, etcd.newest() - REVISIONS_IN_HAND, here.getNextKey())) {
             return;
         }
-        MigrationPosition from = Objects.requireNonNull(position);
+        MigrationPosition from = Objects.requireNonNull(steps.position());
         changes.keepAfter(from.getRevision());
         Difference page;
         try {
             RangeResponse theirs = etcd.page(from.getNextKey(), null, from.getRevision());
-            page = Difference.read(theirs, target.reads(), from.getNextKey(), limits.maxKeyBytes());
+            page = Difference.read(theirs, target.reads(), from.getNextKey(), steps.maxKeyBytes());
         } catch (CallException e) {
             if (e.kind() != Kind.COMPACTED || etcd.revision() <= from.getRevision()) {
                 throw e;
@@ -233,11 +218,11 @@ final class Mirror implements AutoCloseable {
             advance(from, etcd.newest(), from.getNextKey());
             return;
         }
-        requireFit(page.records());
+        steps.requireFit(page.records());
         screen.copying(page);
         if (page.next() != null) {
-            sendCopy(from, at(from.getRevision(), page.next()), page.records());
-        } else if (page.records().isEmpty() || sendCopy(from, from, page.records())) {
+            steps.sendCopy(from, at(from.getRevision(), page.next()), page.records());
+        } else if (page.records().isEmpty() || steps.sendCopy(from, from, page.records())) {
             end(from);
         }
     }
@@ -252,22 +237,23 @@ final class Mirror implements AutoCloseable {
         List<KeyValue> records = new ArrayList<>();
         long reached = from.getRevision();
         changes.keepAfter(reached);
-        for (long bytes = 0; reached < revision && bytes < STEP_BYTES; reached++) {
-            for (Event event : fitting(changes.take(reached + 1))) {
+        for (long bytes = 0; reached < revision && bytes < Steps.BYTES; reached++) {
+            for (Event event : Steps.fitting(changes.take(reached + 1))) {
                 if (Difference.isBefore(event.getKv(), nextKey)) {
                     records.add(event.getKv());
-                    bytes += bytes(event.getKv());
+                    bytes += Steps.bytes(event.getKv());
                 }
             }
         }
-        requireFit(records);
-        return sendCopy(from, at(reached, nextKey), records) && reached == revision;
+        steps.requireFit(records);
+        return steps.sendCopy(from, at(reached, nextKey), records) && reached == revision;
     }
 
     private void end(MigrationPosition here) throws CallException, InterruptedException {
         if (etcd.revision() >= here.getRevision() + REVISIONS_IN_HAND) {
             advance(here, here.getRevision() + 1, null);
-        } else if (sendCopy(here, at(here.getRevision(), null), List.of()) && etcd.newest() == here.getRevision()) {
+        } else if (steps.sendCopy(here, at(here.getRevision(), null), List.of())
+                && etcd.newest() == here.getRevision()) {
             recall(here.getRevision());
         }
         if (revision() > 0) {
@@ -280,7 +266,7 @@ final class Mirror implements AutoCloseable {
         List<Event> events = List.of();
         if (revision > 1) {
             try (Watch watch = etcd.watch(revision)) {
-                events = fitting(watch.poll(revision, IDLE.multipliedBy(2)));
+                events = Steps.fitting(watch.poll(revision, IDLE.multipliedBy(2)));
             } catch (CallException e) {
                 return;
             }
@@ -306,88 +292,29 @@ final class Mirror implements AutoCloseable {
         long bytes = 0;
         List<Event> events = reached < etcd.revision() ? changes.take(reached + 1) : changes.poll(reached + 1, IDLE);
         while (!events.isEmpty()) {
-            for (Event event : fitting(events)) {
+            for (Event event : Steps.fitting(events)) {
                 records.add(event.getKv());
-                bytes += bytes(event.getKv());
+                bytes += Steps.bytes(event.getKv());
             }
             reached++;
-            boolean isFull = bytes >= STEP_BYTES || reached - from.getRevision() >= STEP_REVISIONS;
+            boolean isFull = bytes >= Steps.BYTES || reached - from.getRevision() >= STEP_REVISIONS;
             events = isFull
                     ? List.of()
                     : reached < etcd.newest() ? changes.take(reached + 1) : changes.poll(reached + 1, Duration.ZERO);
         }
-        requireFit(records);
+        steps.requireFit(records);
         if (records.isEmpty()) {
             MigrationStatus status = target.status();
             if (!status.hasSource() || !status.getPosition().equals(from)) {
                 forget();
             }
         } else {
-            send(
+            steps.send(
                     MigrationRequest.newBuilder()
                             .setFollow(MigrationRequest.Follow.newBuilder().addAllChanges(records)),
                     records,
                     at(reached, null));
         }
-    }
-
-    /** Returns the events of a revision, if a step has room for them. */
-    private static List<Event> fitting(List<Event> events) throws CallException {
-        if (events.stream().mapToLong(event -> bytes(event.getKv())).sum() > MAX_REVISION_BYTES) {
-            throw new CallException(
-                    Kind.TOO_LARGE,
-                    "revision " + events.get(0).getKv().getModRevision() + " is too large for one step");
-        }
-        return events;
-    }
-
-    /** A record that is too large does no harm if etcd no longer has it. */
-    private void requireFit(List<KeyValue> records) throws CallException, InterruptedException {
-        for (KeyValue record : records) {
-            String refusal = limits.refusal(record);
-            if (refusal != null) {
-                boolean stays = etcd.get(record.getKey(), 0).stream().anyMatch(now -> limits.refusal(now) != null);
-                throw new CallException(
-                        stays ? Kind.REFUSED : Kind.TOO_LARGE,
-                        stays ? refusal : "etcd no longer has a record that was too large");
-            }
-        }
-    }
-
-    private boolean sendCopy(MigrationPosition from, MigrationPosition to, List<KeyValue> records)
-            throws CallException, InterruptedException {
-        return send(
-                MigrationRequest.newBuilder()
-                        .setCopy(MigrationRequest.Copy.newBuilder()
-                                .setFrom(from)
-                                .setTo(to)
-                                .addAllRecords(records)),
-                records,
-                to);
-    }
-
-    /** Returns whether the cluster has done it. */
-    private boolean send(MigrationRequest.Builder step, List<KeyValue> records, MigrationPosition to)
-            throws CallException, InterruptedException {
-        leases.copyNew(records);
-        Result result;
-        try {
-            result = target.step(etcd.clusterId(), step).getResult();
-        } catch (CallException e) {
-            throw e.kind() == Kind.LEASE_FULL
-                    ? new CallException(e.kind(), LeaseCopy.suspects(records) + " exceeds the limit of a lease")
-                    : e;
-        }
-        if (result == Result.DONE) {
-            position = to;
-            steps++;
-            return true;
-        } else if (result == Result.COPY_AGAIN && target.status().getPosition().equals(position)) {
-            throw new CallException(
-                    Kind.TOO_LARGE, "the cluster cannot make revision " + (revision() + 1) + " in one step");
-        }
-        forget();
-        return false;
     }
 
     private static MigrationPosition at(long revision, @Nullable ByteString nextKey) {

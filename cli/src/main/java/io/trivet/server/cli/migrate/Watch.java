@@ -125,7 +125,7 @@ final class Watch implements AutoCloseable {
     }
 
     private static long bytes(Event event) {
-        return EVENT_BYTES + (long) Mirror.bytes(event.getKv());
+        return EVENT_BYTES + (long) Steps.bytes(event.getKv());
     }
 
     private synchronized void fail(CallException cause) {

@@ -37,7 +37,7 @@ class DifferenceTest {
                                                 true)
                                         : ours.tailMap(start, true),
                                 random));
-                assertTrue(difference.records().stream().mapToInt(Mirror::bytes).sum() < 2 * Mirror.STEP_BYTES);
+                assertTrue(difference.records().stream().mapToInt(Steps::bytes).sum() < 2 * Steps.BYTES);
                 for (KeyValue record : difference.records()) {
                     assertNotEquals(
                             record,
