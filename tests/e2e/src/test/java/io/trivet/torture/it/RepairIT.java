@@ -208,6 +208,8 @@ class RepairIT {
             older.start();
             assertEquals(VALUE, get(older, "k"));
             assertTrue(hasLogged(older, "it copied the data of"), older::logTail);
+            put(leader, "k", VALUE); // its log has no value to corrupt if the copied snapshot had the last write
+            assertEquals(VALUE, get(older, "k"));
 
             older.kill9();
             done("the removal", () -> leader.client().remove(older.id()));
