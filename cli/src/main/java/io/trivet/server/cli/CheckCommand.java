@@ -4,6 +4,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.cli.options.ClusterCommand;
+import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.client.CheckedMember;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;

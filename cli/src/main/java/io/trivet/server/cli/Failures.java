@@ -1,6 +1,8 @@
 package io.trivet.server.cli;
 
 import io.trivet.client.TrivetException;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
@@ -20,6 +22,10 @@ final class Failures {
             return e.exitCode();
         } else if (failure instanceof BackupException e) {
             return e.exitCode();
+        } else if (failure instanceof ArchiveException e) {
+            return e.exitCode();
+        } else if (failure instanceof BucketException e) {
+            return new ArchiveException(e).exitCode();
         } else if (failure instanceof ClusterException || failure instanceof TrivetException) {
             return ExitCode.CLUSTER;
         }

@@ -1,6 +1,8 @@
 package io.trivet.server.cli;
 
+import io.trivet.server.cli.archive.ArchiveCommand;
 import io.trivet.server.cli.migrate.MigrateCommand;
+import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.options.HelpRequest;
 import io.trivet.server.cli.process.Decoding;
 import io.trivet.server.cli.process.Launcher;
@@ -39,6 +41,7 @@ import picocli.CommandLine.Model.CommandSpec;
             LogLevelCommand.class,
             SnapshotCommand.class,
             RestoreCommand.class,
+            ArchiveCommand.class,
             MigrateCommand.class,
             CertsCommand.class,
             DebugCommand.class,

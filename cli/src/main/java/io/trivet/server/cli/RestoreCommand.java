@@ -6,6 +6,7 @@ import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restore;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;

@@ -15,6 +15,7 @@ import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.process.Launcher;
 import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;

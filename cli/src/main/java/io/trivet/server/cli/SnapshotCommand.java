@@ -1,5 +1,6 @@
 package io.trivet.server.cli;
 
+import io.trivet.server.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code trivet snapshot}: backups as files. */

@@ -3,6 +3,7 @@ package io.trivet.server.cli;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.Verification;
+import io.trivet.server.cli.options.ProgressLine;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -129,6 +129,13 @@ public final class ProposalCodec {
         return new Proposal(wallMillis, clusterMillis, writes);
     }
 
+    /** The {@link Proposal#wallMillis} of an entry, without decoding its writes. Fails as {@link #decode}. */
+    public static long wallMillis(ByteBuffer data) {
+        ByteReader in = new ByteReader(data, WHAT);
+        in.version(VERSION);
+        return in.counter();
+    }
+
     private static Write write(ByteReader in) {
         int kind = in.unsignedByte();
         TokenVersion token = null;

@@ -1,4 +1,4 @@
-package io.trivet.server.cli;
+package io.trivet.server.cli.options;
 
 import io.trivet.server.backup.Progress;
 import io.trivet.server.client.Sizes;
@@ -11,11 +11,11 @@ import java.util.function.LongConsumer;
  * Shows the progress of something that takes long: a line every two seconds, and one at the end. Without a terminal it
  * shows nothing, as cron sends a mail for each run that prints.
  */
-final class ProgressLine implements Progress, AutoCloseable {
+public final class ProgressLine implements Progress, AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** {@code bin/trivet} knows whether standard error is a terminal, which Java cannot tell. */
-    static final boolean IS_SEEN = !"false".equals(System.getProperty("trivet.progress"));
+    public static final boolean IS_SEEN = !"false".equals(System.getProperty("trivet.progress"));
 
     private final PrintWriter err;
     private String what = "";
@@ -24,7 +24,7 @@ final class ProgressLine implements Progress, AutoCloseable {
     private long last;
     private long bytes;
 
-    ProgressLine(PrintWriter err) {
+    public ProgressLine(PrintWriter err) {
         this.err = err;
     }
 

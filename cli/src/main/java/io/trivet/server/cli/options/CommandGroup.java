@@ -1,11 +1,10 @@
-package io.trivet.server.cli;
+package io.trivet.server.cli.options;
 
-import io.trivet.server.cli.options.BaseCommand;
 import picocli.CommandLine.Command;
 
 /** A command that only has subcommands. */
 @Command(synopsisSubcommandLabel = "COMMAND")
-abstract class CommandGroup extends BaseCommand implements Runnable {
+public abstract class CommandGroup extends BaseCommand implements Runnable {
     @Override
     public final void run() {
         throw misuse("say what to do");

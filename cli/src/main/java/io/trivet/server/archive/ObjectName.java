@@ -1,0 +1,95 @@
+package io.trivet.server.archive;
+
+import java.security.SecureRandom;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name of an object:
+ *
+ * <pre>
+ * TIMELINE/base/END-RANDOM.trivet.age
+ * TIMELINE/log/DAY/AFTER-END-RANDOM.log.age
+ * </pre>
+ *
+ * <p>END is {@code INDEX.TERM.MILLIS-rREVISION-TIME}, with {@code u} for {@code r} if the revision is an upper bound. DAY keeps directories
+ * small. RANDOM keeps two archivers from overwriting each other's objects. Unencrypted objects lack {@code .age}.
+ *
+ * @param after the index of the entry before a segment's first. A base has no entries, so this is the index of its end
+ */
+public record ObjectName(TimelineId timeline, long after, Point end, String random, boolean isEncrypted) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Pattern FORM =
+            Pattern.compile("(?<timeline>[^/]+/[^/]+)/(?:base/|log/[0-9-]+/(?<after>[0-9]+)-)"
+                    + "(?<index>[0-9]+)\\.(?<term>[0-9]+)\\.(?<millis>[0-9]+)-(?<exact>[ru])(?<revision>[0-9]+)-(?<time>[0-9T.]+Z)"
+                    + "-(?<random>[0-9a-f]{8})\\.(?:trivet|log)(?<age>\\.age)?");
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    public static ObjectName ofBase(TimelineId timeline, Point end, boolean isEncrypted) {
+        return ofSegment(timeline, end.index(), end, isEncrypted);
+    }
+
+    public static ObjectName ofSegment(TimelineId timeline, long after, Point end, boolean isEncrypted) {
+        return new ObjectName(timeline, after, end, HexFormat.of().toHexDigits(RANDOM.nextInt()), isEncrypted);
+    }
+
+    /** Null for a name that no archiver has given. */
+    public static @Nullable ObjectName parse(String text) {
+        Matcher form = FORM.matcher(text);
+        TimelineId timeline = form.matches() ? TimelineId.parse(form.group("timeline")) : null;
+        if (timeline == null) {
+            return null;
+        }
+        try {
+            Stamp stamp = new Stamp(number(form, "index"), number(form, "term"), number(form, "millis"));
+            Instant time = TIME.parse(form.group("time"), Instant::from);
+            Point end = new Point(
+                    stamp, number(form, "revision"), form.group("exact").equals("r"), time);
+            long after = form.group("after") == null ? stamp.index() : number(form, "after");
+            ObjectName name = new ObjectName(timeline, after, end, form.group("random"), form.group("age") != null);
+            return after <= stamp.index() && name.toString().equals(text) ? name : null;
+        } catch (NumberFormatException | DateTimeException e) {
+            return null;
+        }
+    }
+
+    private static long number(Matcher form, String group) {
+        return Long.parseLong(form.group(group));
+    }
+
+    public boolean isBase() {
+        return after == end.index();
+    }
+
+    /** The name after decryption. */
+    String plain() {
+        String tail = String.format(
+                Locale.ROOT,
+                "%012d.%d.%d-%s%d-%s-%s",
+                end.index(),
+                end.stamp().term(),
+                end.stamp().wallMillis(),
+                end.isExact() ? "r" : "u",
+                end.revision(),
+                TIME.format(end.time()),
+                random);
+        LocalDate day = LocalDate.ofInstant(end.time(), ZoneOffset.UTC);
+        return isBase()
+                ? timeline + "/base/" + tail + ".trivet"
+                : String.format(Locale.ROOT, "%s/log/%s/%012d-%s.log", timeline, day, after, tail);
+    }
+
+    @Override
+    public String toString() {
+        return plain() + (isEncrypted ? ".age" : "");
+    }
+}

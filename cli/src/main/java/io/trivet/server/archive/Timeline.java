@@ -1,0 +1,124 @@
+package io.trivet.server.archive;
+
+import io.trivet.server.archive.bucket.Bucket;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What the names of a timeline's objects tell. Its memory grows with bases and gaps, not with segments. Not thread-safe. */
+public final class Timeline {
+    /**
+     * Points that can all be restored.
+     *
+     * @param bases at least one, oldest first
+     */
+    public record Range(List<ObjectName> bases, Point end) {
+        public Point start() {
+            return bases.get(0).end();
+        }
+    }
+
+    private final TimelineId id;
+    private final NavigableSet<ObjectName> bases =
+            new TreeSet<>(Comparator.comparingLong(ObjectName::after).thenComparing(ObjectName::toString));
+
+    /** The ends of the stretches without a gap, by the index after which each begins. */
+    private final NavigableMap<Long, Point> spans = new TreeMap<>();
+
+    private long bytes;
+    private long logBytesSinceBase;
+
+    public Timeline(TimelineId id) {
+        this.id = id;
+    }
+
+    /** The timelines of the objects whose names have a prefix, which is empty or ends with a slash. Foreign objects are ignored. */
+    public static List<Timeline> list(Bucket bucket, String prefix) throws IOException {
+        Map<TimelineId, Timeline> timelines = new LinkedHashMap<>();
+        bucket.list(prefix, (text, size) -> {
+            ObjectName name = ObjectName.parse(text);
+            if (name != null) {
+                timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, size);
+            }
+        });
+        return List.copyOf(timelines.values());
+    }
+
+    public TimelineId id() {
+        return id;
+    }
+
+    public void add(ObjectName name, long size) {
+        bytes += size;
+        if (name.isBase()) {
+            bases.add(name);
+            logBytesSinceBase = name.equals(bases.last()) ? 0 : logBytesSinceBase;
+        } else if (bases.isEmpty() || name.end().index() > bases.last().after()) {
+            logBytesSinceBase += size;
+        }
+        join(name.after(), name.end());
+    }
+
+    private void join(long after, Point end) {
+        long first = after;
+        Point last = end;
+        for (Map.Entry<Long, Point> span = spans.floorEntry(end.index());
+                span != null && span.getValue().index() >= after;
+                span = spans.floorEntry(end.index())) {
+            first = Math.min(first, span.getKey());
+            last = last.max(span.getValue());
+            spans.remove(span.getKey());
+        }
+        spans.put(first, last);
+    }
+
+    /** Oldest first. */
+    public List<ObjectName> bases() {
+        return List.copyOf(bases);
+    }
+
+    /** Oldest first, with a gap between each two. Segments without a base before them are in none. */
+    public List<Range> ranges() {
+        List<Range> ranges = new ArrayList<>();
+        spans.forEach((after, end) -> {
+            List<ObjectName> within = bases.stream()
+                    .filter(base -> base.after() >= after && base.after() <= end.index())
+                    .toList();
+            if (!within.isEmpty()) {
+                ranges.add(new Range(within, end));
+            }
+        });
+        return ranges;
+    }
+
+    /** The furthest end of an object, also if it is in no range; null without objects. */
+    public @Nullable Point end() {
+        return spans.isEmpty() ? null : spans.lastEntry().getValue();
+    }
+
+    /** Whether the state after an entry can be restored. */
+    public boolean covers(long index) {
+        Map.Entry<Long, Point> span = spans.floorEntry(index);
+        return span != null
+                && span.getValue().index() >= index
+                && bases.stream().anyMatch(base -> base.after() >= span.getKey() && base.after() <= index);
+    }
+
+    /** The size of all objects. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** About the size of the segments after the newest base. */
+    public long logBytesSinceBase() {
+        return logBytesSinceBase;
+    }
+}

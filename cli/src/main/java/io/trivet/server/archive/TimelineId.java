@@ -1,0 +1,44 @@
+package io.trivet.server.archive;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names one history of a cluster: {@code CLUSTER/INCARNATION-N}. A restore, a takeover and an empty cluster each have another incarnation.
+ *
+ * @param number begins at 1, and rises when the incarnation loses entries that are archived
+ */
+public record TimelineId(String cluster, String incarnation, int number) {
+    private static final Pattern FORM =
+            Pattern.compile("(?:=(\\.[\\w.-]*)|([\\w-][\\w.-]*))/([0-9a-z]+)-([1-9][0-9]{0,8})");
+
+    /** Null for a text of another form. */
+    public static @Nullable TimelineId parse(String text) {
+        Matcher form = FORM.matcher(text);
+        if (!form.matches()) {
+            return null;
+        }
+        String cluster = form.group(1) == null ? form.group(2) : form.group(1);
+        return new TimelineId(cluster, form.group(3), Integer.parseInt(form.group(4)));
+    }
+
+    /** What the names of all objects of a cluster begin with. The cluster {@code ..} must not name a parent directory. */
+    public static String prefix(String cluster) {
+        return (cluster.startsWith(".") ? "=" : "") + cluster + "/";
+    }
+
+    /** What the names of its objects begin with. */
+    public String prefix() {
+        return this + "/";
+    }
+
+    public TimelineId next() {
+        return new TimelineId(cluster, incarnation, number + 1);
+    }
+
+    @Override
+    public String toString() {
+        return prefix(cluster) + incarnation + "-" + number;
+    }
+}

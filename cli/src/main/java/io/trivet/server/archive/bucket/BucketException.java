@@ -1,0 +1,28 @@
+package io.trivet.server.archive.bucket;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A call of a {@link Bucket} has failed. The message is a whole sentence for the operator, which names the URL and the cause. */
+public final class BucketException extends IOException {
+    /** The cause. */
+    public enum Kind {
+        /** The object does not exist. */
+        MISSING,
+        /** Only the operator can help: the bucket does not exist, or the credentials or permissions are wrong. */
+        REFUSED,
+        /** The target does not respond, has failed or is full. That may pass. */
+        UNAVAILABLE
+    }
+
+    private final Kind kind;
+
+    public BucketException(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+}
