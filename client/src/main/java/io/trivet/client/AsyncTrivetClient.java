@@ -7,6 +7,7 @@ import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
+import io.trivet.client.admin.LogPage;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Takeover;
@@ -15,7 +16,9 @@ import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Call.Kind;
 import io.trivet.client.http.Download;
+import io.trivet.client.http.LogPageParser;
 import io.trivet.client.http.Transport;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
@@ -25,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AsyncTrivetClient {
     private static final String RECORDS = "/v1/kv";
+    private static final String ARCHIVE = "/v1/archive";
     private static final String CLUSTER = "/v1/cluster";
     private static final String TAKEOVER = CLUSTER + "/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
@@ -370,7 +375,11 @@ public final class AsyncTrivetClient {
     /** These have no idempotency keys, so they are repeated only if they have certainly not been done. */
     private CompletableFuture<Void> change(String method, String path, @Nullable ObjectNode body) {
         Call call = new Call(Kind.WRITE, method, path, timeout);
-        return transport.send(body == null ? call : call.body(Json.bytes(body)), answer -> {
+        return sendChange(body == null ? call : call.body(Json.bytes(body)));
+    }
+
+    private CompletableFuture<Void> sendChange(Call call) {
+        return transport.send(call, answer -> {
             done(answer);
             return null;
         });
@@ -414,6 +423,38 @@ public final class AsyncTrivetClient {
     public CompletableFuture<Boolean> deleteToken(String id) {
         Call call = new Call(Kind.REPEATABLE_WRITE, "DELETE", TOKENS + "/" + Json.path(id), timeout);
         return transport.send(call, answer -> wasThere(answer, "token_not_found") || answer.isUnsure());
+    }
+
+    public CompletableFuture<LogPage> log(OptionalLong after, boolean isStale, Duration timeout) {
+        Call call = new Call(Kind.READ, "GET", "/v1/log", timeout);
+        after.ifPresent(index -> call.query("after", String.valueOf(index)));
+        return transport.send(
+                isStale ? call.query("consistency", "stale") : call,
+                AsyncTrivetClient::logPage);
+    }
+
+    private static LogPage logPage(Answer answer) {
+        try {
+            return LogPageParser.parse(ok(answer).body());
+        } catch (IOException e) {
+            throw new TrivetException("the log from " + answer.node() + " " + e.getMessage(), 200, "", e);
+        }
+    }
+
+    /** The age would be too low in a repeat, so each node is asked once at most. */
+    public CompletableFuture<Void> reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
+        ObjectNode report = Json.object().put("incarnation", incarnation);
+        if (age != null) {
+            report.put("age", Json.duration(age));
+        }
+        Call call = new Call(Kind.REPEATABLE_WRITE, "PUT", ARCHIVE, timeout)
+                .withoutTimeoutParameter()
+                .untilOneGives(answer -> !answer.isTemporary());
+        return sendChange(call.body(Json.bytes(report)));
+    }
+
+    public CompletableFuture<Void> forgetArchive() {
+        return sendChange(new Call(Kind.REPEATABLE_WRITE, "DELETE", ARCHIVE, timeout).withoutTimeoutParameter());
     }
 
     /** The stream is written to by one thread at a time, and stays open. */

@@ -5,6 +5,7 @@ import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
 import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
+import io.trivet.client.admin.LogPage;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Takeover;
@@ -16,11 +17,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a cluster. A program needs one, for all its threads.
@@ -408,6 +411,34 @@ public final class TrivetClient implements AutoCloseable {
      */
     public Optional<Duration> staleBackup(OutputStream out, Duration patience) {
         return read(async.staleBackup(out, patience));
+    }
+
+    /**
+     * Reads about 4 MiB of a node's log, for an archive. Fails with the code {@code compacted} when that node no longer has the entries;
+     * another member may.
+     *
+     * @param after an index; empty for that of the node's last write
+     * @param isStale whether to take what the node has, also without a quorum. Otherwise the pages up to the first without more have every
+     *     write that was acknowledged before this call
+     * @param timeout for all attempts; each has a third of it to receive the page
+     */
+    public LogPage log(OptionalLong after, boolean isStale, Duration timeout) {
+        return read(async.log(after, isStale, timeout));
+    }
+
+    /**
+     * Tells one node how far an archive is complete, for its status and alerts. Needs no quorum. A node ignores the report unless it is
+     * of that {@linkplain LogPage#incarnation incarnation}.
+     *
+     * @param age every write that was acknowledged until so long ago can be restored; null if the archive has never been complete
+     */
+    public void reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
+        write(async.reportArchive(incarnation, age, timeout));
+    }
+
+    /** Has one node forget the reports of archivers, after archiving was stopped on purpose. */
+    public void forgetArchive() {
+        write(async.forgetArchive());
     }
 
     private static <T> T read(CompletableFuture<T> answer) {

@@ -11,6 +11,7 @@ import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.LocalNode;
 import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.service.ArchiveProgress;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.Expiry;
@@ -18,6 +19,7 @@ import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.LogService;
 import io.trivet.server.service.Retention;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
@@ -83,6 +85,7 @@ final class Serving {
         // Closed after the drain, which waits for the lists that are being sent.
         ListService lists = local.opened(
                 new ListService(scheduler, keys, store, config.limits().maxLists()));
+        LogService log = local.opened(new LogService(scheduler, keys, raft.pages()));
         local.opened(() -> {
             cluster.announceStop();
             http.drain(DRAIN);
@@ -107,8 +110,9 @@ final class Serving {
         local.opened(http::sendAway);
         LeaseService leases = new LeaseService(keys, store, workers);
         TokenService tokens = new TokenService(keys, store);
+        ArchiveProgress archive = new ArchiveProgress(scheduler, InstantSource.system(), cluster.formation().id(), metrics);
         http.serve(
-                new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, tokens),
+                new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens),
                 startMonitor());
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();

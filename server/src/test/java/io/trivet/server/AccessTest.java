@@ -78,6 +78,9 @@ class AccessTest {
         call("GET /v1/log-level", "operate", "/v1/log-level", "");
         call("PUT /v1/log-level", "operate", "/v1/log-level", "{'level':'configured'}");
         call("GET /v1/snapshot", "operate", "/v1/snapshot", "");
+        call("GET /v1/log", "operate", "/v1/log", "");
+        call("PUT /v1/archive", "operate", "/v1/archive", "{'incarnation':'other'}");
+        call("DELETE /v1/archive", "operate", "/v1/archive", "");
         call("GET /metrics", "any", "/metrics", "");
         call("GET /ui/", "nothing", "/ui/", "");
         call("GET /ui/{key}", "nothing", "/ui/main.js", "");

@@ -88,7 +88,8 @@ class AuditTest {
         assertEquals(answer.statusCode(), line.path("status").intValue());
         assertFalse(line.toString().contains(SECRET), line::toString);
         boolean isNamedByNode = method.equals("POST") && !path.contains("{key}") && !BODIES.containsKey(path);
-        assertTrue(isNamedByNode || line.toString().contains("of-the-"), line::toString);
+        boolean isAboutNode = path.equals("/v1/archive");
+        assertTrue(isNamedByNode || isAboutNode || line.toString().contains("of-the-"), line::toString);
     }
 
     @Test

@@ -295,7 +295,8 @@ public final class Store implements AutoCloseable {
         return live.published().level();
     }
 
-    private StoreState state() {
+    /** The applied index and all that belongs to it, as of one moment. Any thread; a plain read of memory. */
+    public StoreState state() {
         return live.published().state();
     }
 

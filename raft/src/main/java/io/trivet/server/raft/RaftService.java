@@ -28,6 +28,7 @@ import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
+import io.trivet.server.raft.read.LogPages;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.RecoverRules;
@@ -93,6 +94,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final ClusterAdmin admin;
     private final Reads reads;
     private final ReplicatedLog log;
+    private final LogPages pages;
     private final OwnLog ownLog;
     private final Takeovers takeovers;
     private final Elections elections;
@@ -166,6 +168,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
         reads = new Reads(config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
         log = new ClusterLog(scheduler, writes, reads, clock, storage);
+        long firstTerm = members.formation().firstTerm();
+        pages = new LogPages(storage.logFiles(), store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
         reports = new PeerReports(context);
 
         LeaderConnection leader = network.leaderConnection();
@@ -365,6 +369,11 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     /** The log, for writes and for linearizable reads. */
     public ReplicatedLog log() {
         return log;
+    }
+
+    /** The applied entries of the log. */
+    public LogPages pages() {
+        return pages;
     }
 
     /** The members and their leader. */

@@ -107,7 +107,7 @@ public final class HttpServer {
                 connections,
                 new BodyReader(bodies),
                 new Responder(answers, lasting),
-                audit == null ? null : new RequestAudit(audit, Routes::isOfData),
+                audit == null ? null : new RequestAudit(scheduler, audit, Routes::isOfData),
                 metrics,
                 load,
                 scrape);

@@ -26,6 +26,7 @@ import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.http.page.PageHandler;
+import io.trivet.server.http.v1.ArchiveHandler;
 import io.trivet.server.http.v1.ClusterHandler;
 import io.trivet.server.http.v1.KvHandler;
 import io.trivet.server.http.v1.LeaseHandler;
@@ -97,6 +98,7 @@ final class Routes {
     private static final String MEMBER = MEMBERS + "/{key}";
     private static final String TAKEOVER = "/v1/cluster/takeover";
     private static final String LOG_LEVEL = "/v1/log-level";
+    private static final String ARCHIVE = "/v1/archive";
     static final String METRICS = "/metrics";
 
     /** This API for programs; a file that is written by hand. */
@@ -134,6 +136,7 @@ final class Routes {
         ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
+        ArchiveHandler archive = new ArchiveHandler(services);
         LogLevelHandler logLevel = new LogLevelHandler(services.scheduler(), config.nodeId());
         CompletableFuture<Response> description =
                 CompletableFuture.completedFuture(Response.ofResource(DESCRIPTION, Json.MEDIA_TYPE));
@@ -196,6 +199,9 @@ final class Routes {
                 read("/v1/snapshot", Rule.OPERATE_ALONE, snapshot::get)
                         .methods("GET")
                         .query("consistency", "timeout"),
+                read("/v1/log", Rule.OPERATE_ALONE, archive::log).methods("GET").query("after", "consistency", "timeout"),
+                action("PUT", ARCHIVE, Rule.OPERATE_ALONE, archive::report).query(),
+                action("DELETE", ARCHIVE, Rule.OPERATE_ALONE, archive::forget).query(),
                 read(METRICS, forMetrics, metrics::scrape),
                 read(DESCRIPTION, Rule.OPEN, request -> description),
                 PAGE,

@@ -1,12 +1,14 @@
 package io.trivet.server.http.access;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.service.ArchiveProgress;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.LogService;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
 import io.trivet.server.service.watch.WatchService;
@@ -26,4 +28,6 @@ public record Services(
         LockService locks,
         ClusterService cluster,
         BackupService backups,
+        LogService log,
+        ArchiveProgress archive,
         TokenService tokens) {}

@@ -2,6 +2,7 @@ package io.trivet.server.http.audit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Caller;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.message.Body;
@@ -25,7 +26,7 @@ import org.xnio.IoUtils;
 
 /**
  * Decides which requests belong in the audit log, and has them recorded before they are answered: whatever may change something, who
- * was refused, backups, and on request every other read of data. Thread-safe; no method blocks.
+ * was refused, backups, some {@link Polls}, and on request every other read of data. Thread-safe; no method blocks.
  */
 public final class RequestAudit {
     private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -36,9 +37,11 @@ public final class RequestAudit {
 
     private final AuditLog log;
     private final Predicate<String> isOfData;
+    private final Polls polls;
 
     /** @param isOfData whether a path is one of those that read data */
-    public RequestAudit(AuditLog log, Predicate<String> isOfData) {
+    public RequestAudit(Scheduler scheduler, AuditLog log, Predicate<String> isOfData) {
+        this.polls = new Polls(scheduler);
         this.log = log;
         this.isOfData = isOfData;
     }
@@ -63,6 +66,7 @@ public final class RequestAudit {
         return !isRead
                 || REFUSALS.contains(status)
                 || path.equals(BACKUP)
+                || (Polls.has(method, path) && status < 400)
                 || (log.hasReads() && isOfData.test(path) && !method.equals("OPTIONS"));
     }
 
@@ -84,11 +88,15 @@ public final class RequestAudit {
             Consumer<Response> send) {
         String method = exchange.getRequestMethod().toString();
         boolean isRead = Objects.requireNonNullElse(exchange.getAttachment(IS_READ), READ_METHODS.contains(method));
-        if (!isRecorded(method, isRead, path, status)) {
+        boolean isPoll = Polls.has(method, path) && status < 400;
+        if (!isRecorded(method, isRead, path, status) || (isPoll && polls.hasRecentLine(caller, path))) {
             send.accept(response);
             return;
         }
         CompletableFuture<Void> recorded = log.append(lines(exchange, caller, method, path, response, status));
+        if (isPoll) {
+            recorded = recorded.thenRun(() -> polls.recorded(caller, path));
+        }
         if (status >= 400 || (recorded.isDone() && !recorded.isCompletedExceptionally())) {
             send.accept(response);
             return;

@@ -5,13 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Durations as clients write them: {@code 1500ms}, {@code 2s}, {@code 1m}. */
-final class Durations {
+public final class Durations {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,12})(ms|s|m|h)");
 
     private Durations() {}
 
     /** @throws ProblemException 400 when the text is not a duration, or is outside the range */
-    static Duration parse(String name, String text, Duration least, Duration most) {
+    public static Duration parse(String name, String text, Duration least, Duration most) {
         Matcher matcher = FORM.matcher(text);
         if (matcher.matches()) {
             long amount = Long.parseLong(matcher.group(1));

@@ -1,0 +1,173 @@
+package io.trivet.server.raft.read;
+
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.Damage;
+import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.log.RecordSource;
+import io.trivet.server.raft.node.RaftEntry;
+import io.trivet.server.raft.read.LogPage.Previous;
+import io.trivet.server.raft.storage.EntryCodec;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.storage.StoreState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads what this node has applied from its log. Thread-safe. It takes no lock of JRaft or the store, and the log's read lock for one
+ * record at a time.
+ */
+public final class LogPages {
+    /** A page ends with the entry that brings it to this size. */
+    static final int FULL_BYTES = 4 << 20;
+
+    /** What an entry counts beside its writes. */
+    private static final int ENTRY_BYTES = 20;
+
+    private final RecordSource log;
+    private final Store store;
+    private final LongSupplier raftApplied;
+    private final long firstTerm;
+    private final BooleanSupplier stopped;
+    private final Consumer<Damage> damaged;
+
+    /**
+     * @param raftApplied how far Raft has applied the log, with its own entries
+     * @param firstTerm that of the node's {@link io.trivet.server.folder.Formation}
+     * @param stopped whether this node must not serve reads any more
+     */
+    public LogPages(
+            RecordSource log,
+            Store store,
+            LongSupplier raftApplied,
+            long firstTerm,
+            BooleanSupplier stopped,
+            Consumer<Damage> damaged) {
+        this.log = log;
+        this.store = store;
+        this.raftApplied = raftApplied;
+        this.firstTerm = firstTerm;
+        this.stopped = stopped;
+        this.damaged = damaged;
+    }
+
+    /**
+     * Reads the page after an index. Waits for the disk. The thread must not be interrupted, which would close the log.
+     *
+     * @param after empty for the store's applied index
+     * @throws FailureException {@link Failure.Compacted} when the log lacks an entry that may have writes
+     */
+    public LogPage read(OptionalLong after) {
+        // In this order, only Raft's own entries lie between the two. Raft also passes over entries once the replica has halted.
+        long raftIndex = raftApplied.getAsLong();
+        StoreState applied = store.state();
+        if (stopped.getAsBoolean()) {
+            throw FailureException.stopping();
+        } else if (applied.appliedTerm() < firstTerm) { // the store is still one of the cluster before
+            throw FailureException.unavailable(Cause.STARTING, "this node has not applied the takeover yet");
+        }
+        long end = Math.max(raftIndex, applied.appliedIndex());
+        if (after.isEmpty() || after.getAsLong() >= applied.appliedIndex()) {
+            Previous previous = new Previous(applied.appliedIndex(), applied.appliedTerm(), applied.wallMillis());
+            return new LogPage(previous, List.of(), end, false, applied.revision(), true);
+        }
+        return readEntries(after.getAsLong(), applied, end);
+    }
+
+    /**
+     * A leader's snapshot replaces the store before the log is cut. Until then the log may have entries below the store's index that were
+     * never committed. But if it has the store's last entry, all before that are committed (Ongaro's dissertation, 3.5), and stay as they
+     * are until they are compacted.
+     */
+    private LogPage readEntries(long after, StoreState applied, long end) {
+        RaftEntry newest = entry(applied.appliedIndex());
+        if (newest == null || newest.id().term() != applied.appliedTerm()) {
+            throw compacted(after + 1);
+        }
+        Previous previous = previous(after);
+        List<Entry> entries = new ArrayList<>();
+        long last = after;
+        long bytes = 0;
+        while (last < applied.appliedIndex() && bytes < FULL_BYTES) {
+            last++;
+            RaftEntry entry = last == applied.appliedIndex() ? newest : entry(last);
+            if (entry == null) {
+                throw compacted(last);
+            }
+            ByteBuffer writes = entry.proposal();
+            if (writes != null) {
+                entries.add(new Entry(last, entry.id().term(), writes));
+                bytes += ENTRY_BYTES + writes.remaining();
+            }
+        }
+        if (last == applied.appliedIndex()) {
+            return new LogPage(previous, entries, end, false, applied.revision(), true);
+        }
+        long revision = store.revisionUpTo(last);
+        return new LogPage(previous, entries, last, true, revision < 0 ? applied.revision() : revision, revision >= 0);
+    }
+
+    private @Nullable Previous previous(long upTo) {
+        for (long index = upTo; index > 0; index--) {
+            RaftEntry entry = entry(index);
+            if (entry == null) {
+                return null;
+            }
+            ByteBuffer writes = entry.proposal();
+            if (writes != null) {
+                return new Previous(index, entry.id().term(), ProposalCodec.wallMillis(writes));
+            }
+        }
+        return new Previous(0, 0, 0);
+    }
+
+    /** Null only when the log does not have it. */
+    private @Nullable RaftEntry entry(long index) {
+        byte[] record = record(index);
+        RaftEntry entry = EntryCodec.decode(record);
+        if (record != null && (entry == null || entry.id().index() != index)) {
+            throw corrupt("the entry at index " + index + " is corrupt");
+        }
+        return entry;
+    }
+
+    private byte @Nullable [] record(long index) {
+        try {
+            return log.read(index);
+        } catch (ClosedChannelException e) {
+            throw FailureException.stopping();
+        } catch (IOException e) {
+            throw e instanceof DamagedLogException || Disk.isUnreadable(e)
+                    ? corrupt(Disk.reason(e))
+                    : unreadable(Disk.reason(e));
+        }
+    }
+
+    private FailureException corrupt(String reason) {
+        FailureException failure = unreadable(reason);
+        damaged.accept(Damage.of(Damage.Kind.LOG, failure.failure().detail()));
+        return failure;
+    }
+
+    private static FailureException unreadable(String reason) {
+        return new FailureException(new Failure.Failed("log_unreadable", "the raft log cannot be read: " + reason));
+    }
+
+    private FailureException compacted(long index) {
+        return new FailureException(new Failure.Compacted(
+                store.compactedRevision(),
+                "this node's log no longer has index " + index + "; ask another member, or begin with a backup"));
+    }
+}

@@ -1,0 +1,70 @@
+package io.trivet.server.http.v1;
+
+import io.trivet.server.http.access.Services;
+import io.trivet.server.http.message.Durations;
+import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.JsonObject;
+import io.trivet.server.http.message.Request;
+import io.trivet.server.http.message.Response;
+import io.trivet.server.raft.read.LogPage;
+import io.trivet.server.service.ReadOptions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of an archiver: {@code /v1/log} and {@code /v1/archive}. */
+public final class ArchiveHandler {
+    /** Longer than an archive lasts, and short enough to lie after 1970. */
+    private static final Duration MAX_AGE = Duration.ofDays(50 * 365);
+
+    private final Services services;
+
+    public ArchiveHandler(Services services) {
+        this.services = services;
+    }
+
+    public CompletableFuture<Response> log(Request request) {
+        Instant time = Instant.now();
+        ReadOptions options = request.readOptions();
+        request.expectToLast(); // when it is slow, so are the requests that people wait for
+        return services.log().read(after(request), options, request.executor(), page -> response(page, time, options));
+    }
+
+    private static OptionalLong after(Request request) {
+        String after = request.parameters().text("after");
+        if (after == null) {
+            return OptionalLong.empty();
+        } else if (!after.matches("[0-9]{1,18}")) {
+            throw ErrorAnswers.badRequest("invalid_parameter", "after must be a log index, a whole number from 0");
+        }
+        return OptionalLong.of(Long.parseLong(after));
+    }
+
+    private Response response(LogPage page, Instant time, ReadOptions options) {
+        Map<String, String> headers = new LinkedHashMap<>(Map.of("Kv-Revision", String.valueOf(page.revision())));
+        KvHandler.putConsistency(headers, options.consistency(), services.keys().staleness());
+        byte[] body = LogPageFormat.encode(
+                services.cluster().clusterId(), services.cluster().formation().id(), time, page);
+        return new Response(200, headers, "application/octet-stream", body);
+    }
+
+    public CompletableFuture<Response> report(Request request) {
+        JsonObject json = JsonObject.parse(request.body());
+        json.requireOnly(Set.of("incarnation", "age"));
+        String incarnation = json.requiredText("incarnation");
+        String age = json.text("age");
+        request.expectToLast();
+        services.archive()
+                .report(incarnation, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE));
+        return CompletableFuture.completedFuture(Response.empty(204, Map.of()));
+    }
+
+    public CompletableFuture<Response> forget(Request ignored) {
+        services.archive().forget();
+        return CompletableFuture.completedFuture(Response.empty(204, Map.of()));
+    }
+}
