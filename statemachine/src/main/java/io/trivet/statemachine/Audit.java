@@ -1,6 +1,5 @@
 package io.trivet.statemachine;
 
-import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
@@ -18,13 +17,10 @@ import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.SupersededValues;
 import io.trivet.statemachine.storage.Version;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that what a store holds could have come about by applying commands. Every revision after the compacted one has the
  * change that made it; the record that a change wrote is the key's current one or what its next change superseded, once; {@code
  * history} notes the changes that it should. So nothing is missing, and nothing is there that compaction should have taken.
- * One thread, once; takes a bit of memory for each change.
+ * One thread, once; takes a bit of memory for each revision.
  */
 final class Audit {
     private final View view;
@@ -46,8 +42,8 @@ final class Audit {
     /** The first changes of revisions whose record was found, by their distance from the compacted revision. */
     private final BitSet found = new BitSet();
 
-    /** The later changes of revisions whose record was found. */
-    private final Set<ChangePosition> foundLater = new HashSet<>();
+    /** The sum of the fingerprints of the later changes of revisions, less those whose record was found. */
+    private long laterMissing;
 
     private long keys;
     private long superseded;
@@ -117,10 +113,11 @@ final class Audit {
         require(find(revision, record.ordinal()), "the record of revision " + revision + " is there twice", key);
     }
 
-    /** Returns whether it was not found before. */
+    /** Returns false if it is the first change of a revision, and was found before. */
     private boolean find(long revision, int ordinal) {
         if (ordinal > 0) {
-            return foundLater.add(new ChangePosition(revision, ordinal));
+            laterMissing -= fingerprint(revision, ordinal);
+            return true;
         }
         boolean first = !found.get(distance(revision));
         found.set(distance(revision));
@@ -144,9 +141,13 @@ final class Audit {
             for (long revision = state.compactedRevision() + 1; revision <= state.revision(); revision++) {
                 int ordinal = 0;
                 while (rows.hasRow() && Arrays.equals(rows.key(), Keys.change(revision, ordinal))) {
+                    laterMissing += ordinal == 0 ? 0 : fingerprint(revision, ordinal);
                     auditChange(revision, ordinal++, Change.decode(rows.value()));
                     rows.next();
                     changes++;
+                }
+                if (ordinal == 0) {
+                    found.set(distance(revision));
                 }
                 require(
                         ordinal > 0 || (revision == 1 && mayBeginEmpty),
@@ -154,20 +155,9 @@ final class Audit {
             }
             require(!rows.hasRow(), "it has changes that it should not have");
         }
-        if (found.cardinality() + foundLater.size() != changes) {
-            requireRecords();
-        }
-    }
-
-    /** Names the first change whose record is not there. */
-    private void requireRecords() {
-        try (Cursor rows = wholeChanges()) {
-            for (; rows.hasRow(); rows.next()) {
-                ByteBuffer key = ByteBuffer.wrap(rows.key());
-                long revision = key.getLong();
-                require(!find(revision, key.getInt()), "the record of revision " + revision + " is missing");
-            }
-        }
+        long missing = state.compactedRevision() + 1 + found.nextClearBit(0);
+        require(missing > state.revision(), "the record of revision " + missing + " is missing");
+        require(laterMissing == 0, "a record of a revision with several changes is missing, or there twice");
     }
 
     private void auditChange(long revision, int ordinal, Change change) {
@@ -215,6 +205,10 @@ final class Audit {
             }
         }
         require(there == longValues, "its long values are not those of its records");
+    }
+
+    private static long fingerprint(long revision, int ordinal) {
+        return new SplittableRandom(new SplittableRandom(revision).nextLong() + ordinal).nextLong();
     }
 
     private static long fingerprint(byte[] key, int length) {

@@ -9,19 +9,18 @@ import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.SplittableRandom;
 
 /** Checks that the rows of {@link ExpiryRows} are those that the current records and the leases need. One thread, once. */
 public final class ExpiryAudit {
 
     private final View view;
     private final boolean hasAllLocks;
-    private final Map<Long, Size> sizes = new HashMap<>();
     private long due;
     private long leased;
 
-    private record Size(int keys, long bytes) {}
+    /** The sum of what the records add to their leases, less what the leases say. Memory does not grow with their number. */
+    private long unclaimed;
 
     public ExpiryAudit(View view) {
         this.view = view;
@@ -41,8 +40,7 @@ public final class ExpiryAudit {
             return record.lease() == 0 && isDue(ExpiryRows.dueKey(expiry, key), expiry);
         }
         leased++;
-        Size size = sizes.getOrDefault(record.lease(), new Size(0, 0));
-        sizes.put(record.lease(), new Size(size.keys() + 1, size.bytes() + Leases.bytes(key, row)));
+        unclaimed += fingerprint(record.lease(), 1, Leases.bytes(key, row));
         return view.get(Family.META, ExpiryRows.keyOfLease(record.lease(), key)) != null;
     }
 
@@ -53,7 +51,7 @@ public final class ExpiryAudit {
     /** @throws StoreException when there is a lease that does not agree with its records, or anything that none needs */
     public void requireNothingElse() {
         ExpiryRows.forEachLease(view, this::requireAgrees);
-        require(sizes.isEmpty(), "a record has a lease that has ended");
+        require(unclaimed == 0, "a lease has ended before its records, or does not agree with them");
         require(count(ExpiryRows.DUE) == due, "it ends what it does not have");
         require(count(ExpiryRows.KEY_OF_LEASE) == leased, "a lease has a record that is not there");
         require(LockIndex.hasOnlyLocks(view), "the index of locks has a key that is none");
@@ -62,10 +60,14 @@ public final class ExpiryAudit {
 
     private void requireAgrees(Lease lease) {
         due++;
-        Size size = sizes.remove(lease.id());
-        boolean agrees = new Size(lease.keys(), lease.bytes()).equals(size == null ? new Size(0, 0) : size)
-                && isDue(ExpiryRows.dueKey(lease.expiry(), lease.id()), lease.expiry());
-        require(agrees, "a lease does not agree with its records");
+        unclaimed -= fingerprint(lease.id(), lease.keys(), lease.bytes());
+        require(isDue(ExpiryRows.dueKey(lease.expiry(), lease.id()), lease.expiry()), "nothing says when a lease ends");
+    }
+
+    /** Linear in keys and bytes, so those of a lease's records add up to its own. */
+    private static long fingerprint(long lease, int keys, long bytes) {
+        SplittableRandom factors = new SplittableRandom(lease);
+        return keys * factors.nextLong() + bytes * factors.nextLong();
     }
 
     private long count(byte kind) {
