@@ -121,7 +121,10 @@ class ArchitectureTest {
                 .resideInAPackage("io.trivet.server..")
                 .and()
                 .resideOutsideOfPackages(
-                        "io.trivet.server.concurrent", "io.trivet.server.cli..", "io.trivet.server.backup")
+                        "io.trivet.server.concurrent",
+                        "io.trivet.server.cli..",
+                        "io.trivet.server.backup",
+                        "io.trivet.server.archive..")
                 .and()
                 .doNotBelongToAnyOf(JRaftGlobals.class)
                 .should()

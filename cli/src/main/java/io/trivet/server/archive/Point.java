@@ -16,7 +16,7 @@ public record Point(Stamp stamp, long revision, boolean isExact, Instant time) {
     }
 
     /** The one that reaches further. */
-    Point max(Point other) {
+    public Point max(Point other) {
         boolean isLater = other.index() > index() || (other.index() == index() && other.time.isAfter(time));
         return isLater ? other : this;
     }

@@ -36,14 +36,14 @@ import java.util.zip.ZipException;
  * @param entries at least one
  */
 public record Segment(Stamp previous, List<Entry> entries) {
-    /** An archiver ends a segment with the entry that brings its {@link #size} to this. */
+    /** An archiver ends a segment with the page of the log that brings its {@link #size} to this. */
     public static final int FULL_BYTES = 16 << 20;
 
     static final String MAGIC = "trivet-log";
     static final int VERSION = 1;
     static final long NO_MORE = 0;
 
-    /** Leaves room for the longest entry at the end of a full segment. */
+    /** Leaves room for the longest page at the end of a full segment. */
     private static final int MAX_BYTES = 4 * FULL_BYTES;
 
     private static final int ENTRY_HEAD_BYTES = 8 + 8 + 4;

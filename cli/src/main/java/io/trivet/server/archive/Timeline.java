@@ -34,6 +34,7 @@ public final class Timeline {
     private final NavigableMap<Long, Point> spans = new TreeMap<>();
 
     private long bytes;
+    private long newestBaseBytes;
     private long logBytesSinceBase;
 
     public Timeline(TimelineId id) {
@@ -60,7 +61,10 @@ public final class Timeline {
         bytes += size;
         if (name.isBase()) {
             bases.add(name);
-            logBytesSinceBase = name.equals(bases.last()) ? 0 : logBytesSinceBase;
+            if (name.equals(bases.last())) {
+                newestBaseBytes = size;
+                logBytesSinceBase = 0;
+            }
         } else if (bases.isEmpty() || name.end().index() > bases.last().after()) {
             logBytesSinceBase += size;
         }
@@ -115,6 +119,10 @@ public final class Timeline {
     /** The size of all objects. */
     public long bytes() {
         return bytes;
+    }
+
+    public long newestBaseBytes() {
+        return newestBaseBytes;
     }
 
     /** About the size of the segments after the newest base. */

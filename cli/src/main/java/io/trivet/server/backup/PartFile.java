@@ -98,7 +98,7 @@ final class PartFile implements AutoCloseable {
             out.flush();
             channel.force(true);
             BackupFile backup = BackupFile.verify(path, progress.begin("verified"));
-            return new Saved(path, backup, requireSound(source, backup, progress));
+            return requireSound(source, backup, progress);
         } catch (IOException e) {
             throw cannotWrite(path, e);
         } catch (StoreException e) {
@@ -106,9 +106,10 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    private Incarnation requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
+    private Saved requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
         try {
-            return Verification.requireSound(new TrivetBackup(path, backup), work(), progress);
+            Verification.Intact store = Verification.requireSound(new TrivetBackup(path, backup), work(), progress);
+            return new Saved(path, backup, store.incarnation(), store.wallMillis());
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP
                     ? source.blame().failed("the backup of " + source + " is refused", e)

@@ -5,10 +5,14 @@ import java.nio.file.Path;
 
 /** Where a backup is saved. */
 public interface Target {
-    /** A file that is complete, verified and on disk. */
-    record Saved(Path file, BackupFile backup, Incarnation incarnation) {
+    /**
+     * A file that is complete, verified and on disk.
+     *
+     * @param wallMillis the clock of its store
+     */
+    record Saved(Path file, BackupFile backup, Incarnation incarnation, long wallMillis) {
         Saved at(Path name) {
-            return new Saved(name, backup, incarnation);
+            return new Saved(name, backup, incarnation, wallMillis);
         }
     }
 

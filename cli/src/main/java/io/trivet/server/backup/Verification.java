@@ -2,6 +2,7 @@ package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.statemachine.AuditReport;
+import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Migration;
@@ -19,6 +20,8 @@ import java.util.function.LongConsumer;
  *     though their files differ
  */
 public record Verification(Restorable backup, AuditReport audit, String content) {
+    /** What a verified store tells, and its manifest does not. */
+    record Intact(Incarnation incarnation, long wallMillis) {}
 
     /**
      * Verifies a backup file.
@@ -38,12 +41,12 @@ public record Verification(Restorable backup, AuditReport audit, String content)
      * data.
      *
      * @param work a directory for the store, which is made and deleted
-     * @return what the store tells of its cluster
      */
-    static Incarnation requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
+    static Intact requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
             audit(digested.path(), backup, progress);
-            return new Incarnation(backup.store().membership(), digested.revision());
+            Store store = backup.store();
+            return new Intact(new Incarnation(store.membership(), digested.revision()), store.wallMillis());
         }
     }
 

@@ -1,0 +1,207 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.FreeSpace;
+import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.FileTarget;
+import io.trivet.server.backup.Progress;
+import io.trivet.server.backup.Source;
+import io.trivet.server.backup.Target.Saved;
+import io.trivet.server.client.Sizes;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes a base when one is due. It needs twice the size of the store in the work directory. One thread. */
+final class Bases {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+    private static final Duration IDLE = Duration.ofMillis(250);
+
+    /** After a failure, nodes rest so many times as long as they have worked in vain. */
+    private static final int REST = 4;
+
+    /**
+     * An encrypted base.
+     *
+     * @param savedAt when it had come from the node
+     */
+    private record Ready(Session session, ObjectName name, Path file, long savedAt) {}
+
+    private final List<Member> members;
+    private final Follower follower;
+    private final Bucket bucket;
+    private final WorkDirectory work;
+    private final Policy policy;
+    private final Clocks clocks;
+    private @Nullable Ready ready;
+    private @Nullable IOException failure;
+    private long restUntil;
+
+    Bases(List<Member> members, Follower follower, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
+        this.members = members;
+        this.follower = follower;
+        this.bucket = bucket;
+        this.work = work;
+        this.policy = policy;
+        this.clocks = clocks;
+    }
+
+    Duration step() throws IOException {
+        Session session = follower.session();
+        if (ready == null && session != null && session.needsBase(policy.baseEvery())) {
+            ready = prepare(session);
+        }
+        if (ready != null && upload(ready)) {
+            Path file = ready.file();
+            ready = null;
+            Files.deleteIfExists(file);
+        }
+        return IDLE;
+    }
+
+    /**
+     * Returns whether the base is done with. It waits for the log up to it, and for proof that the cluster still had the timeline's history
+     * after the download.
+     */
+    private boolean upload(Ready base) throws IOException {
+        Session session = base.session();
+        if (Files.notExists(base.file())) {
+            return true;
+        } else if (!session.hasStored(base.name().after()) || !session.isConfirmedSince(base.savedAt())) {
+            return session != follower.session();
+        }
+        long bytes = Files.size(base.file());
+        bucket.put(base.name().toString(), base.file());
+        session.uploaded(base.name(), bytes);
+        LOG.info(
+                "stored a base of {} at revision {}",
+                Sizes.format(bytes),
+                base.name().end().revision());
+        return true;
+    }
+
+    private Ready prepare(Session session) throws IOException {
+        long begun = clocks.nanoTime();
+        if (failure != null && begun - restUntil < 0) {
+            throw failure;
+        }
+        try {
+            Ready base = fromAnyMember(session);
+            failure = null;
+            return base;
+        } catch (IOException e) {
+            failure = e;
+            restUntil = clocks.nanoTime() + REST * clocks.since(begun).toNanos();
+            throw e;
+        }
+    }
+
+    private Ready fromAnyMember(Session session) throws IOException {
+        List<String> failures = new ArrayList<>();
+        int first = follower.current();
+        for (int i = 0; i < members.size(); i++) {
+            Member member = members.get((first + i) % members.size());
+            Path plain = work.newFile();
+            try {
+                Saved saved = serves(member, session)
+                        ? new FileTarget(plain, true).save(within(member.backup()), Progress.NONE)
+                        : null;
+                if (saved != null && serves(member, session)) {
+                    return encrypt(session, saved);
+                }
+                failures.add(member + " is of another cluster");
+            } catch (MemberException e) {
+                failures.add(String.valueOf(e.getMessage()));
+            } catch (BackupException e) {
+                if (e.kind() != BackupException.Kind.NODE) {
+                    throw new IOException(e.getMessage(), e);
+                }
+                failures.add(String.valueOf(e.getMessage()));
+            } finally {
+                Files.deleteIfExists(plain);
+            }
+        }
+        throw new IOException(String.join("; ", failures));
+    }
+
+    /** A backup does not name its incarnation, so the node is asked before and after. */
+    private static boolean serves(Member member, Session session) throws MemberException {
+        return Follower.isOf(session.id(), member.log(OptionalLong.empty(), true));
+    }
+
+    private Ready encrypt(Session session, Saved saved) throws IOException {
+        long savedAt = clocks.nanoTime();
+        CheckpointManifest manifest = saved.backup().manifest();
+        Stamp stamp = new Stamp(manifest.index(), manifest.term(), saved.wallMillis());
+        Instant created = manifest.created().isBefore(clocks.now()) ? manifest.created() : clocks.now();
+        Instant time = Instant.ofEpochMilli(Math.max(created.toEpochMilli(), stamp.wallMillis()));
+        Path file = work.newFile();
+        try (OutputStream raw = Files.newOutputStream(file);
+                OutputStream out = policy.recipients().encrypt(raw)) {
+            Files.copy(saved.file(), out);
+        } catch (IOException e) {
+            Files.deleteIfExists(file);
+            throw e;
+        }
+        Point end = new Point(stamp, manifest.revision(), true, time);
+        return new Ready(session, ObjectName.ofBase(session.id(), end, policy.encrypts()), file, savedAt);
+    }
+
+    /** Ends a download while there is still room for a second copy. */
+    private Source within(Source source) {
+        return new Source() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException, BackupException {
+                source.writeTo(new SpaceCheck(out, work.path()));
+            }
+
+            @Override
+            public BackupException.Kind blame() {
+                return source.blame();
+            }
+
+            @Override
+            public String toString() {
+                return source.toString();
+            }
+        };
+    }
+
+    private static final class SpaceCheck extends FilterOutputStream {
+        private static final long STEP_BYTES = 16 << 20;
+
+        private final Path directory;
+        private long written;
+        private long allowed;
+
+        SpaceCheck(OutputStream out, Path directory) {
+            super(out);
+            this.directory = directory;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            written += length;
+            if (written > allowed) {
+                allowed = written + STEP_BYTES;
+                FreeSpace.require(directory, allowed + STEP_BYTES);
+            }
+            out.write(bytes, offset, length);
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.server.archive.bucket.Bucket;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the cluster's log, at one member for as long as that works. If no member continues the log, it begins again at the cluster's
+ * end: after a gap, or in another timeline. Only a response with a quorum leads to that. One thread runs it; any may ask for the session.
+ */
+final class Follower {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+
+    /** Under the heaviest load a node keeps several seconds of its log. */
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** How long other members get to continue the log, after one has said that it cannot be continued. */
+    static final Duration GRACE = Duration.ofSeconds(3);
+
+    private final List<Member> members;
+    private final Bucket bucket;
+    private final Spool spool;
+    private final WorkDirectory work;
+    private final Policy policy;
+    private final Clocks clocks;
+
+    private volatile int current;
+    private volatile @Nullable String incarnation;
+    private volatile @Nullable LogWriter writer;
+
+    /** Since when a member says that the log cannot be continued. Null while one continues it. */
+    private @Nullable Long brokenSince;
+
+    private boolean isRolledBack;
+
+    Follower(List<Member> members, Bucket bucket, Spool spool, WorkDirectory work, Policy policy, Clocks clocks) {
+        this.members = members;
+        this.bucket = bucket;
+        this.spool = spool;
+        this.work = work;
+        this.policy = policy;
+        this.clocks = clocks;
+    }
+
+    /** Null until the cluster and the bucket have responded. */
+    @Nullable Session session() {
+        LogWriter log = writer;
+        return log == null ? null : log.session();
+    }
+
+    /** The cluster's, which is known before the bucket responds. Null until the cluster has. */
+    @Nullable String incarnation() {
+        return incarnation;
+    }
+
+    /** The place of the member that has responded last. */
+    int current() {
+        return current;
+    }
+
+    /** Reads one page, and asks each member for it if need be. */
+    Duration step() throws IOException {
+        LogWriter log = writer;
+        Duration poll = policy.interval().compareTo(POLL) < 0 ? policy.interval() : POLL;
+        if (log != null && spool.isFull()) {
+            return poll;
+        }
+        Map<Member, String> failures = new LinkedHashMap<>();
+        if (log != null) {
+            for (int i = 0; i < members.size(); i++, next()) {
+                try {
+                    LogPage page = follow(log, members.get(current));
+                    if (page != null) {
+                        return page.hasMore() ? Duration.ZERO : poll;
+                    }
+                } catch (MemberException e) {
+                    failures.put(members.get(current), String.valueOf(e.getMessage()));
+                } finally {
+                    log.finishIfDue();
+                }
+            }
+            if (brokenSince == null) {
+                throw failure(failures);
+            } else if (!clocks.hasPassed(GRACE, brokenSince)) {
+                return poll;
+            }
+        }
+        for (int i = 0; i < members.size(); i++, next()) {
+            try {
+                begin(members.get(current).log(OptionalLong.empty(), false));
+                return Duration.ZERO;
+            } catch (MemberException e) {
+                failures.put(members.get(current), String.valueOf(e.getMessage()));
+            }
+        }
+        throw failure(failures);
+    }
+
+    private void next() {
+        current = (current + 1) % members.size();
+    }
+
+    private static IOException failure(Map<Member, String> failures) {
+        return new IOException(String.join("; ", failures.values()));
+    }
+
+    /** Returns the page if it continues the log. A member without a quorum still gives what it has applied, and counts as failed. */
+    private @Nullable LogPage follow(LogWriter log, Member member) throws IOException, MemberException {
+        long asked = clocks.nanoTime();
+        Instant now = clocks.now();
+        LogPage page;
+        try {
+            page = member.log(OptionalLong.of(log.scanned()), false);
+        } catch (MemberException e) {
+            if (e.kind() == MemberException.Kind.COMPACTED) {
+                return broken(false);
+            } else if (e.kind() == MemberException.Kind.NO_QUORUM) {
+                followWithoutQuorum(log, member);
+            }
+            throw e;
+        }
+        if (!continues(log, page)) {
+            return broken(isOf(log.session().id(), page));
+        }
+        brokenSince = null;
+        isRolledBack = false;
+        // One clock that runs ahead must not promise the future.
+        log.add(page, page.hasMore() ? null : (now.isBefore(page.time()) ? now : page.time()));
+        log.session().confirmed(asked);
+        if (!page.hasMore()) {
+            log.session().caughtUp(log.position().index(), asked);
+        }
+        return page;
+    }
+
+    private void followWithoutQuorum(LogWriter log, Member member) throws IOException {
+        try {
+            for (boolean hasMore = true; hasMore && !spool.isFull(); log.finishIfDue()) {
+                LogPage page = member.log(OptionalLong.of(log.scanned()), true);
+                hasMore = page.hasMore() && continues(log, page);
+                if (continues(log, page)) {
+                    log.add(page, null);
+                }
+            }
+        } catch (MemberException e) {
+            LOG.debug("{} gives nothing without a quorum: {}", member, e.getMessage());
+        }
+    }
+
+    private static boolean continues(LogWriter log, LogPage page) {
+        return isOf(log.session().id(), page)
+                && (page.previous() == null || previous(page).equals(log.position()));
+    }
+
+    static boolean isOf(TimelineId timeline, LogPage page) {
+        return timeline.cluster().equals(page.cluster())
+                && timeline.incarnation().equals(page.incarnation());
+    }
+
+    private static Stamp previous(LogPage page) {
+        LogPage.Previous previous = Objects.requireNonNull(page.previous());
+        return new Stamp(previous.index(), previous.term(), previous.wallMillis());
+    }
+
+    private @Nullable LogPage broken(boolean hasOtherHistory) {
+        brokenSince = brokenSince == null ? clocks.nanoTime() : brokenSince;
+        isRolledBack |= hasOtherHistory;
+        return null;
+    }
+
+    /** @param head begins at the cluster's last entry */
+    private void begin(LogPage head) throws IOException {
+        incarnation = head.incarnation();
+        LogWriter old = writer;
+        if (old != null) {
+            old.finish();
+        }
+        Stamp position = previous(head);
+        Session session;
+        if (old != null && isOf(old.session().id(), head) && !isRolledBack) {
+            session = old.session();
+            session.skipTo(position.index());
+            LOG.warn(
+                    "no member has the log after index {} any more, so the archive has a gap until the next base",
+                    old.position().index());
+        } else {
+            Timeline timeline = timeline(
+                    head,
+                    old != null && isOf(old.session().id(), head)
+                            ? old.session().id()
+                            : null);
+            Point end = timeline.end();
+            position = end == null ? position : end.stamp();
+            session = new Session(timeline, position.index(), clocks);
+            LOG.info(
+                    "{} the timeline {} in {}, after index {}",
+                    end == null ? "beginning" : "resuming",
+                    timeline.id(),
+                    bucket,
+                    position.index());
+        }
+        writer = new LogWriter(session, position, spool, work, policy, clocks);
+        brokenSince = null;
+        isRolledBack = false;
+    }
+
+    /**
+     * The newest timeline of the cluster's incarnation, or a new one.
+     *
+     * @param lost a timeline whose last entries the cluster lacks, or null
+     */
+    private Timeline timeline(LogPage head, @Nullable TimelineId lost) throws IOException {
+        TimelineId least = lost == null ? new TimelineId(head.cluster(), head.incarnation(), 1) : lost.next();
+        List<Timeline> listed = Timeline.list(bucket, TimelineId.prefix(head.cluster()));
+        if (lost != null) {
+            LOG.warn("the cluster lacks writes that are archived in {}; were its nodes rolled back?", lost);
+        }
+        return listed.stream()
+                .filter(timeline -> isOf(timeline.id(), head) && timeline.id().number() >= least.number())
+                .max(Comparator.comparingInt(timeline -> timeline.id().number()))
+                .orElseGet(() -> new Timeline(least));
+    }
+
+    /** Takes the last page, and hands all to the spool. No step may be running. */
+    void finish() throws IOException {
+        LogWriter log = writer;
+        if (log == null) {
+            return;
+        }
+        try {
+            if (!spool.isFull()) {
+                follow(log, members.get(current));
+            }
+        } catch (MemberException e) {
+            LOG.debug("there is no last page: {}", e.getMessage());
+        }
+        log.finish();
+    }
+}

@@ -1,0 +1,112 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Cuts a log without gaps into segments. After a failure it is back at the end of its last segment. One thread. */
+final class LogWriter {
+    private final Session session;
+    private final Spool spool;
+    private final WorkDirectory work;
+    private final Policy policy;
+    private final Clocks clocks;
+
+    /** The last entry that is taken. */
+    private Stamp position;
+
+    /** Only Raft's own entries lie between the position and this index. They may be compacted, and leave no gap. */
+    private long scanned;
+
+    private @Nullable OpenSegment open;
+    private long finishedAt;
+
+    LogWriter(Session session, Stamp position, Spool spool, WorkDirectory work, Policy policy, Clocks clocks) {
+        this.session = session;
+        this.position = position;
+        this.scanned = position.index();
+        this.spool = spool;
+        this.work = work;
+        this.policy = policy;
+        this.clocks = clocks;
+        this.finishedAt = clocks.nanoTime() - policy.interval().toNanos();
+    }
+
+    Session session() {
+        return session;
+    }
+
+    Stamp position() {
+        return position;
+    }
+
+    /** The index to ask for. */
+    long scanned() {
+        return scanned;
+    }
+
+    /**
+     * Takes a page that continues the log.
+     *
+     * @param completeUntil all writes acknowledged before this time are in the log up to the end of the page; null if that is not known
+     */
+    void add(LogPage page, @Nullable Instant completeUntil) throws IOException {
+        List<Entry> entries = page.entries().stream()
+                .map(entry -> new Entry(entry.index(), entry.term(), entry.writes()))
+                .toList();
+        Stamp last = entries.isEmpty() ? position : Stamp.of(entries.get(entries.size() - 1));
+        Instant proposed = Instant.ofEpochMilli(last.wallMillis());
+        Instant time = completeUntil != null && completeUntil.isAfter(proposed) ? completeUntil : proposed;
+        Point end = new Point(last, page.revision(), page.isExact(), time);
+        try {
+            if (open == null && !entries.isEmpty()) {
+                open = new OpenSegment(work.newFile(), position, end, policy);
+            }
+            if (open != null) {
+                open.add(entries, end);
+            }
+        } catch (IOException e) {
+            throw rewind(e);
+        }
+        position = last;
+        scanned = Math.max(last.index(), page.last());
+    }
+
+    /** While an upload waits, a segment grows until it is full. So a long outage leaves few files. */
+    void finishIfDue() throws IOException {
+        if (open != null && (open.isFull() || (spool.isEmpty() && clocks.hasPassed(policy.interval(), finishedAt)))) {
+            finish();
+        }
+    }
+
+    /** Hands all that is taken to the spool. */
+    void finish() throws IOException {
+        if (open == null) {
+            return;
+        }
+        try {
+            open.finish(session, spool);
+        } catch (IOException e) {
+            throw rewind(e);
+        }
+        open = null;
+        finishedAt = clocks.nanoTime();
+    }
+
+    private IOException rewind(IOException failure) {
+        if (open != null) {
+            position = open.previous();
+            scanned = position.index();
+            open.discard();
+            open = null;
+        }
+        return new IOException("cannot write to " + work + ": " + Disk.reason(failure), failure);
+    }
+}

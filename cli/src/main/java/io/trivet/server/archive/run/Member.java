@@ -1,0 +1,26 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.client.admin.LogPage;
+import io.trivet.server.backup.Source;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** What the archiver needs of a node, which {@code toString} names. Thread-safe. */
+public interface Member {
+    /**
+     * Reads the log. Blocks for a few seconds at most.
+     *
+     * @param after empty for the end of the log
+     */
+    LogPage log(OptionalLong after, boolean isStale) throws MemberException;
+
+    Source backup();
+
+    /**
+     * Says up to when the archive is complete. Neither blocks nor fails.
+     *
+     * @param age null if it has never been complete
+     */
+    void report(String incarnation, @Nullable Duration age);
+}

@@ -1,0 +1,76 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.SegmentWriter;
+import io.trivet.server.archive.Stamp;
+import io.trivet.statemachine.command.Entry;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The segment that is being written to a file. One thread. */
+final class OpenSegment {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+
+    private final Path file;
+    private final Stamp previous;
+    private final boolean isEncrypted;
+    private final OutputStream out;
+    private final SegmentWriter writer;
+    private Point end;
+    private long bytes;
+
+    /** @param end of the entries that are added first */
+    OpenSegment(Path file, Stamp previous, Point end, Policy policy) throws IOException {
+        this.file = file;
+        this.previous = previous;
+        this.end = end;
+        this.isEncrypted = policy.encrypts();
+        this.out = Files.newOutputStream(file);
+        try {
+            this.writer = new SegmentWriter(policy.recipients().encrypt(out), previous);
+        } catch (IOException e) {
+            discard();
+            throw e;
+        }
+    }
+
+    /** The entry before the first. */
+    Stamp previous() {
+        return previous;
+    }
+
+    /** @param entries none if only more is known of the end */
+    void add(List<Entry> entries, Point newEnd) throws IOException {
+        for (Entry entry : entries) {
+            writer.add(entry);
+            bytes += Segment.size(entry);
+        }
+        end = end.max(newEnd);
+    }
+
+    boolean isFull() {
+        return bytes >= Segment.FULL_BYTES;
+    }
+
+    void finish(Session session, Spool spool) throws IOException {
+        ObjectName name = ObjectName.ofSegment(session.id(), previous.index(), end, isEncrypted);
+        writer.finish(name);
+        spool.add(session, name, file);
+    }
+
+    /** After a failure. */
+    void discard() {
+        try (out) {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.debug("cannot discard {}", file, e);
+        }
+    }
+}

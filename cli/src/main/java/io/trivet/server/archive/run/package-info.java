@@ -1,0 +1,18 @@
+/**
+ * The archiver. Each of these parts is a {@link io.trivet.server.archive.run.Loop} with a thread of its own, so that none waits for another:
+ *
+ * <ol>
+ *   <li>{@code Follower} reads the log from a member, and writes encrypted segments to the {@code Spool}.
+ *   <li>The {@code Spool} uploads them in order.
+ *   <li>{@code Bases} saves, verifies, encrypts and uploads a backup when one is due.
+ *   <li>{@code Retention} lists the timeline again, and deletes what has expired.
+ *   <li>{@code Archiver} tells the members up to when the archive is complete.
+ * </ol>
+ *
+ * <p>They share the {@code Session} of the current timeline. The bucket is the only state that outlasts the process: after kill -9 the
+ * archiver resumes at the furthest object. So a base is uploaded only after the log up to it.
+ */
+@NullMarked
+package io.trivet.server.archive.run;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,149 @@
+package io.trivet.server.cli.archive;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.server.archive.age.Recipients;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
+import io.trivet.server.archive.run.Archiver;
+import io.trivet.server.archive.run.Member;
+import io.trivet.server.archive.run.NodeMember;
+import io.trivet.server.archive.run.Policy;
+import io.trivet.server.cli.options.ClusterCommand;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.systemd.Journal;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ValueType;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code trivet archive run}: the archiver. */
+@Command(
+        name = "run",
+        description = {
+            "Follows the log of a cluster, and stores it with regular base backups until it is stopped.",
+            "It needs a token with the operate permission, if the nodes require tokens."
+        })
+final class RunCommand extends ClusterCommand {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    @Mixin
+    private final BucketOptions target = new BucketOptions();
+
+    @Option(
+            names = "--recipient",
+            paramLabel = "KEY",
+            description = "encrypts for this public key of age-keygen, age1...; may be repeated")
+    private List<String> keys = List.of();
+
+    @Option(names = "--unencrypted", description = "stores all keys and values unencrypted")
+    private boolean isUnencrypted;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "DURATION",
+            converter = FlagConverter.Time.class,
+            description = "how often new writes are uploaded; by default 10s")
+    private Duration interval = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--base-every",
+            paramLabel = "DURATION",
+            converter = FlagConverter.LockTime.class,
+            description = "how often a base backup is stored, if there are writes; by default 24h")
+    private Duration baseEvery = Duration.ofDays(1);
+
+    @Option(
+            names = "--keep",
+            paramLabel = "DURATION",
+            description = "how far back points stay restorable, or forever; by default 7d")
+    private String keep = "7d";
+
+    @Option(
+            names = "--tmp",
+            paramLabel = "DIR",
+            defaultValue = "${env:TMPDIR}",
+            description =
+                    "where base backups are verified, which needs twice the size of the store; by default TMPDIR or /var/tmp")
+    private @Nullable Path temporary;
+
+    @Override
+    protected void run() throws ArchiveException, ConfigException, IOException {
+        Journal.install();
+        Policy policy = new Policy(recipients(), interval, baseEvery, keep());
+        List<Member> members = new ArrayList<>();
+        for (URI node : endpoints.all()) {
+            members.add(new NodeMember(node, endpoints.connectTo(node)));
+        }
+        Bucket bucket = target.create();
+        requireAccess(bucket);
+        Path parent = Endpoints.given(temporary);
+        WorkDirectory work = WorkDirectory.create(parent == null ? Path.of("/var/tmp") : parent);
+        Archiver archiver = new Archiver(members, bucket, work, policy);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(archiver, work), "trivet-stop"));
+        archiver.start().join(); // a signal ends the process
+    }
+
+    private Recipients recipients() {
+        if (keys.isEmpty() && !isUnencrypted) {
+            throw misuse("give --recipient with the public key that age-keygen prints, or else --unencrypted");
+        } else if (!keys.isEmpty() && isUnencrypted) {
+            throw misuse("--unencrypted does not go with --recipient");
+        }
+        try {
+            return isUnencrypted ? Recipients.NONE : Recipients.of(keys);
+        } catch (IllegalArgumentException e) {
+            throw misuse("--recipient: " + e.getMessage());
+        }
+    }
+
+    private @Nullable Duration keep() {
+        if (keep.strip().equalsIgnoreCase("forever")) {
+            return null;
+        }
+        ValueType<Duration> type = ValueType.duration("1s", "36500d");
+        Duration window = type.parse(keep);
+        if (window == null) {
+            throw misuse("--keep: " + type.refusal(keep) + "; or use forever");
+        }
+        return window;
+    }
+
+    /** A mistake in the URL or the credentials ends the command at once. A target that is down is waited for. */
+    private static void requireAccess(Bucket bucket) throws IOException {
+        try {
+            bucket.list("=/", (name, bytes) -> {}); // no cluster has this prefix
+        } catch (BucketException e) {
+            if (e.kind() != BucketException.Kind.UNAVAILABLE) {
+                throw e;
+            }
+        }
+    }
+
+    private static void stop(Archiver archiver, WorkDirectory work) {
+        FutureTask<@Nullable Void> stopping = new FutureTask<>(() -> {
+            archiver.stop();
+            return null;
+        });
+        new Thread(stopping, "trivet-last-upload").start();
+        try (work) {
+            stopping.get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | InterruptedException e) {
+            LoggerFactory.getLogger(Archiver.class).warn("the last writes may not be archived: {}", e.toString());
+        }
+    }
+}

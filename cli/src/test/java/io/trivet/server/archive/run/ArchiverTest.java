@@ -1,0 +1,384 @@
+package io.trivet.server.archive.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.server.archive.age.Recipients;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The parts of the archiver, whose steps this thread takes in turn. */
+class ArchiverTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Policy POLICY = new Policy(Recipients.NONE, INTERVAL, Duration.ofDays(1), null);
+
+    @TempDir
+    Path directory;
+
+    private final MemoryBucket bucket = new MemoryBucket();
+    private PlayedCluster cluster;
+    private WorkDirectory work;
+    private Parts archiver;
+
+    private final class Parts {
+        final List<Member> members = List.copyOf(cluster.nodes);
+        final Spool spool = new Spool(bucket);
+        final Follower follower = new Follower(members, bucket, spool, work, POLICY, cluster);
+        final Bases bases = new Bases(members, follower, bucket, work, POLICY, cluster);
+
+        void run(Duration time) {
+            for (long i = 0; i < time.dividedBy(TICK); i++) {
+                cluster.pass(TICK);
+                for (Loop.Step step : List.<Loop.Step>of(follower::step, spool::step, bases::step)) {
+                    try {
+                        for (Duration pause = Duration.ZERO; pause.isZero(); ) {
+                            pause = step.run();
+                        }
+                    } catch (IOException e) {
+                        System.out.println("a step has failed: " + e.getMessage());
+                    }
+                }
+            }
+        }
+
+        Duration age() {
+            return follower.session().age();
+        }
+    }
+
+    @BeforeEach
+    void start() throws ArchiveException {
+        cluster = new PlayedCluster(directory);
+        work = WorkDirectory.create(directory);
+        archiver = new Parts();
+    }
+
+    @AfterEach
+    void stop() {
+        work.close();
+    }
+
+    /** Runs until all is stored. */
+    private void settle() {
+        archiver.run(Duration.ofSeconds(15));
+    }
+
+    /** Such as {@code aa-1 1..4 7..9}, by indexes. */
+    private List<String> ranges() throws IOException {
+        return Timeline.list(bucket, "").stream()
+                .map(timeline ->
+                        timeline.id().incarnation() + "-" + timeline.id().number()
+                                + timeline.ranges().stream()
+                                        .map(range -> " " + range.start().index() + ".."
+                                                + range.end().index())
+                                        .collect(Collectors.joining()))
+                .toList();
+    }
+
+    private List<ObjectName> segments() {
+        return bucket.objects.keySet().stream()
+                .map(ObjectName::parse)
+                .filter(name -> !name.isBase())
+                .toList();
+    }
+
+    private void assertWholeLog() throws IOException {
+        TreeMap<Long, Entry> archived = new TreeMap<>();
+        for (ObjectName name : segments()) {
+            Segment.read(name, bucket.get(name.toString()))
+                    .entries()
+                    .forEach(entry -> archived.put(entry.index(), entry));
+        }
+        assertEquals(cluster.entries.subList(1, cluster.entries.size()), new ArrayList<>(archived.values()));
+        assertEquals(List.of("aa-1 1.." + archived.lastKey()), ranges());
+        assertEquals(Duration.ZERO, archiver.age());
+    }
+
+    @Test
+    void when_writesGoOn_then_eachIsStoredWithinTheInterval_inOneSegmentPerInterval() throws IOException {
+        settle();
+        for (int i = 0; i < 60; i++) {
+            cluster.put("value " + i);
+            archiver.run(TICK);
+            assertTrue(archiver.age().compareTo(INTERVAL.plus(TICK)) <= 0);
+        }
+        assertEquals(3, segments().size());
+        settle();
+        assertWholeLog();
+        assertEquals(1, cluster.backups);
+    }
+
+    @Test
+    void when_theClusterIsIdle_then_theBucketIsLeftAlone_andCompactedElectionsLeaveNoGap() throws IOException {
+        settle();
+        int calls = bucket.calls;
+        cluster.elect();
+        cluster.pass(Duration.ofDays(3));
+        settle();
+        assertEquals(calls, bucket.calls);
+        assertEquals(Duration.ZERO, archiver.age());
+
+        cluster.compact();
+        cluster.put("after");
+        settle();
+        assertWholeLog();
+        assertEquals(2, cluster.backups, "the base was old");
+    }
+
+    @Test
+    void when_aMemberIsDown_orHasCompacted_then_anotherContinues() throws IOException {
+        settle();
+        cluster.nodes.get(0).isDown = true;
+        cluster.put("one");
+        settle();
+        cluster.put("two");
+        cluster.put("three");
+        cluster.nodes.get(1).compact();
+        archiver.run(Follower.GRACE.minus(TICK));
+        cluster.nodes.get(0).isDown = false;
+        settle();
+        assertWholeLog();
+    }
+
+    @Test
+    void when_thereIsNoQuorum_then_appliedEntriesAreStored_butNoProgressIsReported() throws IOException {
+        settle();
+        cluster.hasQuorum = false;
+        for (int i = 0; i < 7; i++) {
+            cluster.put("value");
+        }
+        settle();
+        assertEquals(List.of("aa-1 1..8"), ranges());
+        assertTrue(archiver.age().toSeconds() >= 15);
+    }
+
+    @Test
+    void when_allMembersHaveCompacted_then_aBaseFollowsTheGap() throws IOException {
+        settle();
+        cluster.put("one");
+        settle();
+        cluster.put("lost");
+        cluster.put("lost too");
+        cluster.compact();
+        archiver.run(Follower.GRACE);
+        assertTrue(archiver.age().compareTo(Follower.GRACE) >= 0);
+        settle();
+        cluster.put("after");
+        settle();
+        assertEquals(List.of("aa-1 1..2 4..5"), ranges());
+        assertEquals(Duration.ZERO, archiver.age());
+    }
+
+    @Test
+    void when_theArchiverIsKilled_then_theNextResumesWithoutABase() throws IOException {
+        settle();
+        cluster.put("stored");
+        archiver.run(TICK);
+        cluster.put("only in the open segment");
+        archiver.run(TICK);
+        archiver = new Parts();
+        settle();
+        assertWholeLog();
+        assertEquals(1, cluster.backups);
+    }
+
+    @Test
+    void when_theArchiverStops_then_itTakesTheLastWrites() throws IOException {
+        settle();
+        cluster.put("stored");
+        archiver.run(TICK);
+        cluster.put("last");
+        archiver.follower.finish();
+        archiver.spool.step();
+        assertWholeLog();
+    }
+
+    @Test
+    void when_twoArchiversRun_then_theirSegmentsOverlapInOneTimeline() throws IOException {
+        settle();
+        Parts other = new Parts();
+        for (int i = 0; i < 10; i++) {
+            cluster.put("value " + i);
+            (i % 3 == 0 ? other : archiver).run(Duration.ofSeconds(4));
+        }
+        settle();
+        assertWholeLog();
+    }
+
+    @Test
+    void when_theTargetIsDownForLong_then_fewFilesWait_andNothingIsLost() throws IOException {
+        settle();
+        bucket.isDown = true;
+        for (int i = 0; i < 20; i++) {
+            cluster.put("value " + i);
+            archiver.run(INTERVAL);
+            cluster.compact();
+        }
+        assertTrue(archiver.age().toSeconds() >= 200);
+        assertEquals(3, Disk.list(work.path()).size(), "the lock, one that waits and one that grows");
+        bucket.isDown = false;
+        settle();
+        assertWholeLog();
+    }
+
+    @Test
+    @Tag("release:archive")
+    void when_theTargetIsDownUnderLoad_then_theSpoolIsBounded() throws IOException {
+        settle();
+        bucket.isDown = true;
+        byte[] value = new byte[1 << 20];
+        new Random(1).nextBytes(value);
+        for (int i = 0; i < 100; i++) {
+            cluster.put(value);
+        }
+        settle();
+        long bytes = 0;
+        for (Path file : Disk.list(work.path())) {
+            bytes += Files.size(file);
+        }
+        assertTrue(bytes > 48 << 20 && bytes < 68 << 20, bytes + " bytes");
+        bucket.isDown = false;
+        settle();
+        assertWholeLog();
+    }
+
+    @Test
+    void when_theTargetIsDownAtTheStart_then_theIncarnationIsKnownForTheAlert() {
+        bucket.isDown = true;
+        assertThrows(IOException.class, archiver.follower::step);
+        assertEquals("aa", archiver.follower.incarnation());
+        assertNull(archiver.follower.session());
+    }
+
+    @Test
+    void when_aSegmentCannotBeWritten_then_itsEntriesAreReadAgain() throws IOException {
+        settle();
+        Disk.deleteTree(work.path());
+        Files.createFile(work.path());
+        cluster.put("one");
+        assertThrows(IOException.class, archiver.follower::step);
+        Files.delete(work.path());
+        settle();
+        assertWholeLog();
+    }
+
+    @Test
+    void when_aWaitingSegmentIsDeleted_then_aBaseFollowsTheGap() throws IOException {
+        settle();
+        cluster.put("one");
+        archiver.follower.step();
+        Disk.deleteTree(work.path());
+        settle();
+        assertEquals(List.of("aa-1 1..1 2..2"), ranges());
+    }
+
+    @Test
+    void when_theClusterIsRestored_then_aTimelineBegins_andTheOldOneGetsItsLastWrites() throws IOException {
+        settle();
+        cluster.put("stored");
+        archiver.run(TICK);
+        cluster.put("in the open segment");
+        archiver.run(TICK);
+        cluster.rollBack(1);
+        cluster.incarnation = "bb";
+        settle();
+        assertEquals(List.of("aa-1 1..3", "bb-1 1..1"), ranges());
+    }
+
+    @Test
+    void when_theClusterIsRolledBack_andRepeatsIndexAndTerm_then_theNumberRises() throws IOException {
+        settle();
+        cluster.put("forgotten");
+        settle();
+        cluster.rollBack(1);
+        cluster.put("in its place");
+        cluster.put("more");
+        archiver = new Parts();
+        settle();
+        assertEquals(List.of("aa-1 1..2", "aa-2 3..3"), ranges());
+
+        cluster.rollBack(2);
+        settle();
+        archiver = new Parts();
+        cluster.put("resumed");
+        settle();
+        assertEquals(List.of("aa-1 1..2", "aa-2 3..3", "aa-3 2..3"), ranges());
+    }
+
+    @Test
+    void when_theClusterIsRolledBackDuringABase_then_theOldTimelineDoesNotGetIt() throws IOException {
+        settle();
+        cluster.put("one");
+        cluster.put("two");
+        cluster.pass(Duration.ofDays(2));
+        cluster.beforeBackup = () -> {
+            cluster.rollBack(1);
+            cluster.put("other");
+            cluster.beforeBackup = () -> {};
+        };
+        settle();
+        assertEquals(List.of("aa-1 1..3", "aa-2 2..2"), ranges());
+        assertEquals(1, Timeline.list(bucket, "shop/aa-1/").get(0).bases().size());
+    }
+
+    @Test
+    void when_aBaseIsAheadOfTheLog_then_itWaits_andTheArchiveIsNotComplete() throws IOException {
+        cluster.beforeBackup = () -> cluster.put("meanwhile");
+        archiver.follower.step();
+        archiver.bases.step();
+        archiver.follower.step();
+        archiver.bases.step();
+        assertTrue(bucket.objects.isEmpty());
+        archiver.spool.step();
+        assertNull(archiver.age());
+        archiver.bases.step();
+        assertEquals(List.of("aa-1 2..2"), ranges());
+    }
+
+    @Test
+    void when_theArchiversClockIsAhead_then_noObjectPromisesTheFuture() {
+        cluster.skew = Duration.ofHours(1);
+        settle();
+        cluster.put("one");
+        settle();
+        cluster.skew = Duration.ZERO;
+        assertEquals(2, bucket.objects.size());
+        for (String name : bucket.objects.keySet()) {
+            assertFalse(ObjectName.parse(name).end().time().isAfter(cluster.now()), name);
+        }
+    }
+
+    @Test
+    void when_theBucketIsEmptied_then_theNextListingLeadsToABase() throws IOException {
+        settle();
+        cluster.put("one");
+        settle();
+        bucket.objects.clear();
+        new Retention(archiver.follower::session, bucket, POLICY, cluster).step();
+        settle();
+        assertEquals(List.of("aa-1 2..2"), ranges());
+    }
+}

@@ -1,0 +1,66 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A bucket whose faults a test chooses. One thread. */
+final class MemoryBucket implements Bucket {
+    final TreeMap<String, byte[]> objects = new TreeMap<>();
+    boolean isDown;
+    boolean isWriteOnce;
+    int calls;
+    Runnable afterListing = () -> {};
+
+    private void call() throws BucketException {
+        calls++;
+        if (isDown) {
+            throw new BucketException(BucketException.Kind.UNAVAILABLE, "down", null);
+        }
+    }
+
+    @Override
+    public void put(String name, Path file) throws IOException {
+        call();
+        if (objects.putIfAbsent(name, Files.readAllBytes(file)) != null) {
+            throw new AssertionError(name + " is overwritten");
+        }
+    }
+
+    @Override
+    public InputStream get(String name) {
+        return new ByteArrayInputStream(objects.get(name));
+    }
+
+    @Override
+    public void list(String prefix, Listing listing) throws IOException {
+        call();
+        for (Map.Entry<String, byte[]> object : new TreeMap<>(objects).entrySet()) {
+            if (object.getKey().startsWith(prefix)) {
+                listing.accept(object.getKey(), object.getValue().length);
+            }
+        }
+        afterListing.run();
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        call();
+        if (isWriteOnce) {
+            throw new BucketException(BucketException.Kind.REFUSED, "locked", null);
+        }
+        objects.remove(name);
+    }
+
+    @Override
+    public void deleteAbandoned(String prefix) {}
+
+    @Override
+    public void close() {}
+}
