@@ -148,6 +148,50 @@ spec:
         resources:
           requests: {storage: 10Gi}
 ---
+# Continuous backup. Its pod waits until you create the Secret trivet-archive, with URL, RECIPIENT and the bucket's AWS_ variables.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: trivet-archive
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {app: trivet-archive}
+  template:
+    metadata:
+      labels: {app: trivet-archive}
+    spec:
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: archive
+          image: trivet:0.7.0
+          imagePullPolicy: IfNotPresent
+          args: [archive, run, $(URL), --recipient, $(RECIPIENT), --config, /etc/trivet/trivet.yaml, --tmp, /tmp]
+          envFrom:
+            - secretRef: {name: trivet-archive}
+          resources:
+            # Twice the store, which may take a third of a node's volume, and 2 GiB that stay free.
+            requests: {cpu: 200m, memory: 256Mi, ephemeral-storage: 9Gi}
+            limits: {memory: 384Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: config, mountPath: /etc/trivet}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: config
+          configMap: {name: trivet}
+        - name: tmp
+          emptyDir: {}
+---
 # A backup every hour, the newest 24 of them.
 apiVersion: batch/v1
 kind: CronJob

@@ -428,9 +428,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<LogPage> log(OptionalLong after, boolean isStale, Duration timeout) {
         Call call = new Call(Kind.READ, "GET", "/v1/log", timeout);
         after.ifPresent(index -> call.query("after", String.valueOf(index)));
-        return transport.send(
-                isStale ? call.query("consistency", "stale") : call,
-                AsyncTrivetClient::logPage);
+        return transport.send(isStale ? call.query("consistency", "stale") : call, AsyncTrivetClient::logPage);
     }
 
     private static LogPage logPage(Answer answer) {

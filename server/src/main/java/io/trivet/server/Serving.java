@@ -110,9 +110,11 @@ final class Serving {
         local.opened(http::sendAway);
         LeaseService leases = new LeaseService(keys, store, workers);
         TokenService tokens = new TokenService(keys, store);
-        ArchiveProgress archive = new ArchiveProgress(scheduler, InstantSource.system(), cluster.formation().id(), metrics);
+        ArchiveProgress archive = new ArchiveProgress(
+                scheduler, InstantSource.system(), cluster.formation().id(), metrics);
         http.serve(
-                new Services(scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens),
+                new Services(
+                        scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens),
                 startMonitor());
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();

@@ -24,7 +24,8 @@ class LogCallTest {
     @Test
     void when_aWriteIsAcknowledged_then_theNextPageHasIt() throws Exception {
         try (TestNode node = TestNode.settled(folder);
-                TrivetClient client = TrivetClient.builder(node.uri("").toString()).build()) {
+                TrivetClient client =
+                        TrivetClient.builder(node.uri("").toString()).build()) {
             LogPage start = client.log(OptionalLong.empty(), false, TIMEOUT);
             long revision = client.put("a", "1");
 

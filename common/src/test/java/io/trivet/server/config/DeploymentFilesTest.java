@@ -1,6 +1,7 @@
 package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -53,6 +54,7 @@ class DeploymentFilesTest {
         List<Object> resources = resources("kubernetes.yaml");
         for (Object pod : List.of(
                 at(ofKind(resources, "StatefulSet"), "spec", "template", "spec"),
+                at(ofKind(resources, "Deployment"), "spec", "template", "spec"),
                 at(ofKind(resources, "CronJob"), "spec", "jobTemplate", "spec", "template", "spec"),
                 at(ofKind(resources("kubernetes-volume.yaml"), "Pod"), "spec"))) {
             assertEquals("trivet:" + version, at(first(at(pod, "containers")), "image"));
@@ -76,6 +78,14 @@ class DeploymentFilesTest {
         int kept = Integer.parseInt((String) arguments.get(arguments.indexOf("--keep") + 1));
         double store = gibibytes(first(at(ofKind(resources, "StatefulSet"), "spec", "volumeClaimTemplates"))) / 3;
         assertTrue(gibibytes(ofKind(resources, "PersistentVolumeClaim")) >= (kept + 2) * store);
+    }
+
+    @Test
+    void when_theArchiverRuns_then_onlyItHasTheCredentials() throws IOException {
+        List<Object> resources = resources("kubernetes.yaml");
+        Object archiver = first(at(ofKind(resources, "Deployment"), "spec", "template", "spec", "containers"));
+        assertEquals("trivet-archive", at(first(at(archiver, "envFrom")), "secretRef", "name"));
+        assertFalse(ofKind(resources, "StatefulSet").toString().contains("trivet-archive"));
     }
 
     private static double gibibytes(Object claim) {

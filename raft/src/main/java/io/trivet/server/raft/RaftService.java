@@ -169,7 +169,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         reads = new Reads(config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
         log = new ClusterLog(scheduler, writes, reads, clock, storage);
         long firstTerm = members.formation().firstTerm();
-        pages = new LogPages(storage.logFiles(), store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
+        pages = new LogPages(
+                storage.logFiles(), store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
         reports = new PeerReports(context);
 
         LeaderConnection leader = network.leaderConnection();

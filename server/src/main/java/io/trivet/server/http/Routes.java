@@ -199,7 +199,9 @@ final class Routes {
                 read("/v1/snapshot", Rule.OPERATE_ALONE, snapshot::get)
                         .methods("GET")
                         .query("consistency", "timeout"),
-                read("/v1/log", Rule.OPERATE_ALONE, archive::log).methods("GET").query("after", "consistency", "timeout"),
+                read("/v1/log", Rule.OPERATE_ALONE, archive::log)
+                        .methods("GET")
+                        .query("after", "consistency", "timeout"),
                 action("PUT", ARCHIVE, Rule.OPERATE_ALONE, archive::report).query(),
                 action("DELETE", ARCHIVE, Rule.OPERATE_ALONE, archive::forget).query(),
                 read(METRICS, forMetrics, metrics::scrape),

@@ -35,7 +35,8 @@ public final class ServedCalls {
                 new Metrics());
         NodeConfig config = ConfigLoader.load(null, List.of());
         return Routes.of(
-                new Services(SystemScheduler.INSTANCE, keys, null, null, null, null, null, null, null, null, null, null),
+                new Services(
+                        SystemScheduler.INSTANCE, keys, null, null, null, null, null, null, null, null, null, null),
                 null,
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),

@@ -70,7 +70,8 @@ public final class LogPages {
      * @throws FailureException {@link Failure.Compacted} when the log lacks an entry that may have writes
      */
     public LogPage read(OptionalLong after) {
-        // In this order, only Raft's own entries lie between the two. Raft also passes over entries once the replica has halted.
+        // In this order, only Raft's own entries lie between the two. Raft also passes over entries once the replica
+        // has halted.
         long raftIndex = raftApplied.getAsLong();
         StoreState applied = store.state();
         if (stopped.getAsBoolean()) {
