@@ -104,12 +104,19 @@ groups:
           summary: "{{ $labels.instance }} found damage ({{ $labels.damage }}), and repaired it {{ $value | humanizeDuration }} ago"
           runbook: docs/troubleshooting.md#a-node-has-repaired-itself
       - alert: TrivetBackupMissing
-        expr: time() - max(max_over_time(trivet_backup_last_timestamp_seconds[1d])) > 4500
+        expr: time() - max(max_over_time(trivet_backup_last_timestamp_seconds[1d])) > 4500 unless time() - max(trivet_archive_complete_timestamp_seconds > 0) < 4500
         for: 75m
         labels: {severity: warning}
         annotations:
           summary: "No node knows of a backup from the last hour, although one is due every hour"
           runbook: docs/troubleshooting.md#there-is-no-new-backup
+      - alert: TrivetArchiveBehind
+        expr: time() - (max(trivet_archive_complete_timestamp_seconds > 0) or min(trivet_archive_first_report_timestamp_seconds > 0)) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive may lack the writes of the last {{ $value | humanizeDuration }}"
+          runbook: docs/backup.md#the-archive-is-behind
       - alert: TrivetAuditFails
         expr: trivet_audit_failing == 1
         for: 1m

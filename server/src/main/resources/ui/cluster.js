@@ -2,7 +2,7 @@
 
 import { alertList } from './alerts.js'
 import { chartsPart, pageOf } from './charts.js'
-import { button, element, moment, number, patch, update } from './dom.js'
+import { button, element, moment, number, patch, seconds, update } from './dom.js'
 import { loadPart } from './load.js'
 import { failure, loading, sentence } from './notice.js'
 import { state } from './pulse.js'
@@ -26,7 +26,8 @@ export function clusterView() {
     known.className = problem ? 'is-old' : ''
     const { mood, title, text } = problem ? lost(state) : verdictOf(cluster)
     patch(top, element('div', { class: `verdict panel is-${mood}` },
-      element('h2', null, title), element('p', null, text), cluster.takeover ? takeover(cluster.takeover) : ''))
+      element('h2', null, title), element('p', null, text), cluster.takeover ? takeover(cluster.takeover) : '',
+      cluster.archive ? archive(cluster.archive) : ''))
     patch(alerts, cluster.alerts.length ? alertList(cluster.alerts) : [])
     patch(facts, `Cluster ${cluster.cluster_id} as ${cluster.node} sees it · term ${number(cluster.term)} · revision ${number(cluster.revision)}`)
     charts.pulse()
@@ -58,6 +59,10 @@ function lost({ cluster, problem, time }) {
       others.length > 0 && ['Other nodes have this page too: ', others.map((member, i) => [i > 0 && ', ', pageOf(member)])]],
   }
 }
+
+const archive = ({ complete, age_seconds: age }) => element('p', { class: 'hint' }, complete
+  ? `The archive is complete up to ${moment(complete, true)}, ${seconds(Math.ceil(age))} ago.`
+  : 'An archiver has reported, but its archive is not complete yet.')
 
 const takeover = ({ time, members, lost, revision }) => element('p', { class: 'hint' },
   `Takeover at ${moment(time)}: ${members.join(', ')} went on from revision ${number(revision)} without ${lost.join(', ')}.`)

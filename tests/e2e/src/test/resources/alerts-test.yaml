@@ -25,7 +25,12 @@ tests:
         values: 5000000000x400
       - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="a", listener="http"}
         values: 71280000x400
+      - series: trivet_archive_complete_timestamp_seconds{instance="a"}
+        values: 0x400
+      - series: trivet_archive_first_report_timestamp_seconds{instance="a"}
+        values: 0x400
     alert_rule_test:
+      - {eval_time: 6h, alertname: TrivetArchiveBehind}
       - {eval_time: 10m, alertname: TrivetHasNoLeader}
       - {eval_time: 10m, alertname: TrivetNodeKnowsNoLeader}
       - {eval_time: 10m, alertname: TrivetNodeDown}
@@ -82,6 +87,55 @@ tests:
             exp_annotations:
               summary: No node knows of a backup from the last hour, although one is due every hour
               runbook: docs/troubleshooting.md#there-is-no-new-backup
+
+  - name: an archiver reports to one node alone, and dies after four hours
+    interval: 1m
+    input_series:
+      - series: trivet_backup_last_timestamp_seconds{instance="a"}
+        values: 0x400
+      - series: trivet_archive_complete_timestamp_seconds{instance="a"}
+        values: 0+60x240 14400x160
+      - series: trivet_archive_first_report_timestamp_seconds{instance="a"}
+        values: 1x400
+      - series: trivet_archive_complete_timestamp_seconds{instance="b"}
+        values: 0 60x399
+    alert_rule_test:
+      - {eval_time: 4h, alertname: TrivetBackupMissing}
+      - {eval_time: 245m, alertname: TrivetArchiveBehind}
+      - eval_time: 247m
+        alertname: TrivetArchiveBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The archive may lack the writes of the last 7m 0s
+              runbook: docs/backup.md#the-archive-is-behind
+      - eval_time: 395m
+        alertname: TrivetBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: No node knows of a backup from the last hour, although one is due every hour
+              runbook: docs/troubleshooting.md#there-is-no-new-backup
+
+  - name: an archive is never complete, a node restarts, and then both forget it
+    interval: 1m
+    input_series:
+      - series: trivet_archive_complete_timestamp_seconds{instance="a"}
+        values: 0x20
+      - series: trivet_archive_first_report_timestamp_seconds{instance="a"}
+        values: 0 60x9 0x9
+      - series: trivet_archive_first_report_timestamp_seconds{instance="b"}
+        values: 0 60x5 420x3 0x9
+    alert_rule_test:
+      - {eval_time: 6m, alertname: TrivetArchiveBehind}
+      - eval_time: 9m
+        alertname: TrivetArchiveBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The archive may lack the writes of the last 8m 0s
+              runbook: docs/backup.md#the-archive-is-behind
+      - {eval_time: 12m, alertname: TrivetArchiveBehind}
 
   - name: a keeps up, b is cut off, c has never answered, and d is behind for a moment
     interval: 1m

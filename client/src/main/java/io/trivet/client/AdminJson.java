@@ -47,7 +47,15 @@ final class AdminJson {
                 json.path("level").asInt(),
                 all(json.path("members"), AdminJson::member),
                 json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
-                all(json.path("alerts"), AdminJson::alert));
+                all(json.path("alerts"), AdminJson::alert),
+                json.path("archive").isObject() ? archive(json.path("archive")) : null);
+    }
+
+    private static ClusterStatus.Archive archive(JsonNode json) {
+        String complete = json.path("complete").textValue();
+        return new ClusterStatus.Archive(
+                complete == null ? null : Instant.parse(complete),
+                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)));
     }
 
     private static ClusterStatus.Alert alert(JsonNode json) {

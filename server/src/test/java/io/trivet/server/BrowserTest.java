@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.client.http.LogPageParser;
 import io.trivet.testing.Poll;
 import java.net.URI;
 import java.nio.file.Files;
@@ -173,6 +174,20 @@ class BrowserTest {
         browser.see("solo leads");
         browser.run("window.fetch = () => new Promise(() => {})"); // as if the node were frozen
         browser.see("This node does not answer in time");
+    }
+
+    @Test
+    void when_anArchiverReports_then_thePageSaysHowFarItIs() throws Exception {
+        String incarnation = LogPageParser.parse(
+                        RawHttp.exchange(node.port(), "GET /v1/log HTTP/1.1\r\nHost: x\r\n\r\n")
+                                .body())
+                .incarnation();
+        browser.open(node.uri("/ui/#cluster"));
+        node.send("PUT", "/v1/archive", "{\"incarnation\":\"" + incarnation + "\"}");
+        browser.see("its archive is not complete yet");
+        node.send("PUT", "/v1/archive", "{\"incarnation\":\"" + incarnation + "\",\"age\":\"4s\"}");
+        browser.see("The archive is complete up to ");
+        node.send("DELETE", "/v1/archive", null);
     }
 
     @Test

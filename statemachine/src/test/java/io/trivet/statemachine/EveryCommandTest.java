@@ -113,7 +113,12 @@ class EveryCommandTest {
         }
 
         private void apply(Entry entry, List<Write> writes) {
+            boolean keepsClock = alone.level() >= Level.THIRD_RELEASE;
             List<Outcome> outcomes = alone.apply(List.of(entry)).get(0);
+            // An archive links a backup to the log by these.
+            assertEquals(List.of(entry.index(), entry.term()), List.of(alone.appliedIndex(), alone.appliedTerm()));
+            assertTrue(!keepsClock || alone.wallMillis() == ProposalCodec.wallMillis(entry.data()), "the clock");
+            assertEquals(alone.revision(), alone.revisionUpTo(entry.index()));
             for (int i = 0; i < writes.size(); i++) {
                 tickOff(writes.get(i).command(), outcomes.get(i));
             }

@@ -18,6 +18,8 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -90,7 +92,22 @@ final class StatusCommand extends ClusterCommand {
         if (takeover != null) {
             print(TakeoverText.origin(takeover));
         }
+        ClusterStatus.Archive archive = status.archive();
+        if (archive != null) {
+            printf("%narchive: %s%n", describe(archive));
+        }
         print(status.alerts().stream().filter(Alert::firing).toList());
+    }
+
+    private static String describe(ClusterStatus.Archive archive) {
+        Duration age = archive.age();
+        String time = age.toHours() >= 2
+                ? age.toHours() + " h"
+                : age.toMinutes() >= 2 ? age.toMinutes() + " min" : age.toSeconds() + " s";
+        Instant complete = archive.complete();
+        return complete == null
+                ? "not complete yet (its archiver first reported " + time + " ago)"
+                : "complete up to " + complete.truncatedTo(ChronoUnit.SECONDS) + " (" + time + " ago)";
     }
 
     private void print(List<Alert> alerts) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param level what all members understand; 0 from a node of the first release, which does not say
  * @param takeover the last one, from which this cluster has come; null if there was none
  * @param alerts what is wrong, the worst first
+ * @param archive null if no archiver has reported to a member
  */
 public record ClusterStatus(
         URI node,
@@ -31,7 +32,22 @@ public record ClusterStatus(
         int level,
         List<Member> members,
         @Nullable Takeover takeover,
-        List<Alert> alerts) {
+        List<Alert> alerts,
+        @Nullable Archive archive) {
+
+    /** A cluster without an archiver. */
+    public ClusterStatus(
+            URI node,
+            String clusterId,
+            @Nullable String leader,
+            long term,
+            long revision,
+            int level,
+            List<Member> members,
+            @Nullable Takeover takeover,
+            List<Alert> alerts) {
+        this(node, clusterId, leader, term, revision, level, members, takeover, alerts, null);
+    }
 
     /** A cluster without alerts. */
     public ClusterStatus(
@@ -57,6 +73,14 @@ public record ClusterStatus(
             List<Member> members) {
         this(node, clusterId, leader, term, revision, level, members, null);
     }
+
+    /**
+     * What archivers have reported.
+     *
+     * @param complete the archive has every write that was acknowledged until then; null if it has never been complete
+     * @param age the time since then, or else since the first report
+     */
+    public record Archive(@Nullable Instant complete, Duration age) {}
 
     /**
      * Something that is wrong now.

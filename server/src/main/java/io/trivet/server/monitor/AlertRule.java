@@ -14,10 +14,22 @@ import java.util.regex.Pattern;
  * @param patience how long the condition must hold before the alert fires
  * @param title the heading of the section in {@code docs/troubleshooting.md} that says what to do
  * @param summary a template of Prometheus, in which only what {@link #describe} knows may stand
+ * @param runbook the page of the manual that has the same heading, and all the steps
  */
 record AlertRule(
-        String name, Alert.Severity severity, Quantity condition, Duration patience, String title, String summary) {
+        String name,
+        Alert.Severity severity,
+        Quantity condition,
+        Duration patience,
+        String title,
+        String summary,
+        String runbook) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ (.+?) }}");
+
+    AlertRule(
+            String name, Alert.Severity severity, Quantity condition, Duration patience, String title, String summary) {
+        this(name, severity, condition, patience, title, summary, "troubleshooting.md");
+    }
 
     /** The anchor of the section, as GitHub makes it. */
     String section() {

@@ -136,10 +136,22 @@ final class AlertRules {
             new AlertRule(
                     "TrivetBackupMissing",
                     WARNING,
-                    Quantities.BACKUP_AGE.above(ofMinutes(75).toSeconds()),
+                    Quantities.BACKUP_AGE
+                            .above(ofMinutes(75).toSeconds())
+                            .unless(Quantities.COMPLETE_ARCHIVE_AGE.below(
+                                    ofMinutes(75).toSeconds())),
                     ofMinutes(75),
                     "There is no new backup",
                     "No node knows of a backup from the last hour, although one is due every hour"),
+            // The member with the newest report may restart, and gets another within the rule's patience.
+            new AlertRule(
+                    "TrivetArchiveBehind",
+                    WARNING,
+                    Quantities.ARCHIVE_AGE.above(ofMinutes(5).toSeconds()),
+                    ofMinutes(1),
+                    "The archive is behind",
+                    "The archive may lack the writes of the last {{ $value | humanizeDuration }}",
+                    "backup.md"),
             new AlertRule(
                     "TrivetAuditFails",
                     CRITICAL,

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -165,6 +166,17 @@ public final class Monitor implements AutoCloseable {
         Observation now = new Observation(now(), scheduler.nanoTime(), status, members);
         history.noteLeader(now);
         return now;
+    }
+
+    /** By this node's gauges now, and by the last reports of the other members. Null if no archiver is known. */
+    public synchronized @Nullable ArchiveStatus archive() {
+        return ArchiveStatus.of(
+                now(),
+                gauge -> DoubleStream.concat(
+                        DoubleStream.of(metrics.read(gauge.selector())),
+                        members.entrySet().stream()
+                                .filter(member -> !member.getKey().equals(self))
+                                .mapToDouble(member -> gauge.of(member.getValue(), scheduler.nanoTime()))));
     }
 
     private Instant now() {

@@ -65,6 +65,17 @@ final class Quantities {
                     "time() - max(max_over_time(" + LAST_BACKUP.promql() + "[1d]))", (now, history) -> backupAge(now))
             .needing(LAST_BACKUP);
 
+    /** NaN without a report of an archiver. */
+    static final Quantity ARCHIVE_AGE = Quantity.ofCluster(
+                    ArchiveStatus.AGE_PROMQL, (now, history) -> archiveAge(now, true))
+            .needing(ArchiveStatus.COMPLETE, ArchiveStatus.FIRST_REPORT);
+
+    /** An archive that has never been complete has no such age. */
+    static final Quantity COMPLETE_ARCHIVE_AGE = Quantity.ofCluster(
+                    "time() - max(" + ArchiveStatus.COMPLETE.promql() + " > 0)",
+                    (now, history) -> archiveAge(now, false))
+            .needing(ArchiveStatus.COMPLETE);
+
     private static final String CERTIFICATE = "trivet.tls.certificate.expiry.timestamp.seconds";
 
     /** By the name of the listener. */
@@ -109,6 +120,15 @@ final class Quantities {
                         .filter(Double::isFinite)
                         .max()
                         .orElse(Double.NaN);
+    }
+
+    private static double archiveAge(Observation now, boolean countsIncomplete) {
+        ArchiveStatus archive = ArchiveStatus.of(
+                now.time(),
+                gauge -> now.metrics().values().stream().mapToDouble(member -> gauge.of(member, now.nanoTime())));
+        return archive != null && (countsIncomplete || archive.complete() != null)
+                ? archive.age().toMillis() / 1e3
+                : Double.NaN;
     }
 
     private static Stream<Sample> repairAge(Observation now, MemberView member) {

@@ -79,6 +79,16 @@ record Quantity(String promql, List<Measure> measures, BiFunction<Observation, H
                 value -> value > limit || Double.isNaN(value));
     }
 
+    /** Drops all samples while another quantity has one. Both are of the whole cluster. */
+    Quantity unless(Quantity other) {
+        return new Quantity(
+                promql + " unless " + other.promql,
+                Stream.concat(measures.stream(), other.measures.stream()).toList(),
+                (now, history) -> other.samples.apply(now, history).findAny().isPresent()
+                        ? Stream.empty()
+                        : samples.apply(now, history));
+    }
+
     private Quantity keep(String comparison, DoublePredicate holds) {
         return new Quantity(
                 comparison,

@@ -40,7 +40,7 @@ class AlertsFileTest {
                         + "  labels: {severity: " + rule.severity().name().toLowerCase(Locale.ROOT) + "}\n"
                         + "  annotations:\n"
                         + "    summary: \"" + rule.summary() + "\"\n"
-                        + "    runbook: docs/troubleshooting.md#" + rule.section())
+                        + "    runbook: docs/" + rule.runbook() + "#" + rule.section())
                 .indent(6);
     }
 
@@ -49,6 +49,9 @@ class AlertsFileTest {
         List<String> lines = Files.readAllLines(Path.of("..", "docs", "troubleshooting.md"));
         for (AlertRule rule : AlertRules.ALL) {
             assertTrue(lines.contains("## " + rule.title()), rule::title);
+            assertTrue(
+                    Files.readAllLines(Path.of("..", "docs", rule.runbook())).contains("## " + rule.title()),
+                    rule::runbook);
             assertTrue(rule.section().matches("[a-z0-9-]+"), rule::section);
         }
     }

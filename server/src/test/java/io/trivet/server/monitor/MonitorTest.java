@@ -7,6 +7,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,6 +46,8 @@ import org.junit.jupiter.api.Test;
 /** The monitors of three members with real meters, in a time that the test moves. All is seen from {@code a}. */
 class MonitorTest {
     private static final String BACKUP = "trivet.backup.last.timestamp.seconds";
+    private static final String COMPLETE = "trivet.archive.complete.timestamp.seconds";
+    private static final String FIRST_REPORT = "trivet.archive.first.report.timestamp.seconds";
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private Instant epoch = Instant.parse("2026-01-02T00:00:00Z");
@@ -251,6 +254,49 @@ class MonitorTest {
     }
 
     @Test
+    void when_anArchiverReportsToAnotherMember_then_noBackupIsMissing_untilItDies() {
+        assertNull(a.monitor.archive());
+        Instant complete = now();
+        b.gauge(FIRST_REPORT, (double) complete.getEpochSecond());
+        b.gauge(COMPLETE, (double) complete.getEpochSecond());
+        c.gauge(COMPLETE, (double) complete.minusSeconds(600).getEpochSecond());
+
+        scheduler.advance(ofMinutes(5));
+        assertEquals(new ArchiveStatus(complete, ofMinutes(5)), a.monitor.archive());
+        assertEquals(List.of(), alerts());
+
+        scheduler.advance(ofSeconds(70));
+        assertEquals(Set.of("TrivetArchiveBehind"), firing());
+        assertEquals(
+                "The archive may lack the writes of the last 6 min",
+                alert("TrivetArchiveBehind").summary());
+
+        epoch = epoch.plus(ofMinutes(70));
+        assertFalse(alert("TrivetBackupMissing").isFiring());
+    }
+
+    @Test
+    void when_anArchiveIsNeverComplete_then_itIsBehind_untilItIsForgotten() {
+        b.gauge(FIRST_REPORT, (double) now().getEpochSecond());
+        b.gauge(COMPLETE, 0);
+        scheduler.advance(ofMinutes(5));
+        c.gauge(FIRST_REPORT, (double) now().getEpochSecond());
+        assertEquals(
+                List.of("TrivetBackupMissing"),
+                alerts().stream().map(Alert::name).toList());
+
+        scheduler.advance(ofSeconds(70));
+        assertEquals(new ArchiveStatus(null, ofSeconds(370)), a.monitor.archive());
+        assertEquals(Set.of("TrivetArchiveBehind"), firing());
+
+        b.gauge(FIRST_REPORT, 0);
+        c.gauge(FIRST_REPORT, 0);
+        scheduler.advance(History.INTERVAL);
+        assertNull(a.monitor.archive());
+        assertEquals(Set.of(), firing());
+    }
+
+    @Test
     void when_clockIsSetBack_then_timesStillRise() {
         scheduler.advance(ofMinutes(2));
         epoch = epoch.minusSeconds(65);
@@ -344,6 +390,7 @@ class MonitorTest {
         leader = null;
         c.stop();
         a.gauge("trivet.tls.certificate.expiry.timestamp.seconds", (double) now().getEpochSecond(), "listener", "http");
+        b.gauge(FIRST_REPORT, (double) now().minusSeconds(60).getEpochSecond());
         b.lag = 200_000;
         b.shortage = "its disk is full";
         b.integrity = new Integrity(

@@ -7,6 +7,7 @@ import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.monitor.Alert;
+import io.trivet.server.monitor.ArchiveStatus;
 import io.trivet.server.monitor.Figure;
 import io.trivet.server.monitor.History;
 import io.trivet.server.monitor.History.Figures;
@@ -50,6 +51,17 @@ public final class MonitorHandler {
                 json.put("member", alert.member());
             }
             json.put("title", alert.title()).put("summary", alert.summary()).put("section", alert.section());
+        }
+    }
+
+    /** Adds how far the archive is complete to the same answer, if an archiver is known. */
+    public void addArchive(ObjectNode cluster) {
+        ArchiveStatus archive = monitor.archive();
+        if (archive != null) {
+            Instant complete = archive.complete();
+            cluster.putObject("archive")
+                    .put("complete", complete == null ? null : complete.toString())
+                    .put("age_seconds", BigDecimal.valueOf(archive.age().toMillis(), 3));
         }
     }
 

@@ -53,6 +53,7 @@ public final class ClusterHandler {
         if (cluster.formation().takeover() != null) {
             body.set("takeover", TakeoverHandler.decided(cluster.formation()));
         }
+        monitor.addArchive(body);
         monitor.addAlerts(body.putArray("alerts"), status);
         return body;
     }

@@ -1,0 +1,80 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
+import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.cli.Main;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node tells an archiver and an operator, before and after a restore. */
+class ArchiveStatusTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @Test
+    @Tag("gate")
+    void when_aClusterIsRestored_then_itHasTheStampOfItsBackup_andDoesNotLookArchived(@TempDir Path folder)
+            throws Exception {
+        try (TestNode node = TestNode.settled(folder);
+                TrivetClient client =
+                        TrivetClient.builder(node.uri("").toString()).build()) {
+            String endpoint = "--endpoint=" + node.uri("");
+            String backup = folder.resolve("backup").toString();
+            client.put("k", "v");
+            LogPage old = client.log(OptionalLong.empty(), false, TIMEOUT);
+            run("snapshot", "save", backup, endpoint);
+            client.reportArchive(old.incarnation(), null, TIMEOUT);
+            assertTrue(run("status", endpoint).contains("\narchive: not complete yet (its archiver first reported "));
+            client.reportArchive(old.incarnation(), Duration.ofHours(3), TIMEOUT);
+            String status = run("status", endpoint);
+            assertTrue(status.matches("(?s).*\narchive: complete up to [0-9-]+T[0-9:]+Z \\(3 h ago\\)\n.*"), status);
+
+            node.abandon();
+            run("restore", backup, "--config=" + node.configFile(), "--move-aside", "--bump-revision=500");
+            Stamp restored;
+            try (Store store = Store.open(
+                    node.config().dataDir().resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
+                restored = Stamp.of(store);
+            }
+            node.start();
+            node.awaitReady();
+
+            assertEquals(
+                    old.previous(), new LogPage.Previous(restored.index(), restored.term(), restored.wallMillis()));
+            long revision = client.put("k", "new");
+            LogPage page = client.log(OptionalLong.of(restored.index()), false, TIMEOUT);
+            assertNotEquals(old.incarnation(), page.incarnation());
+            assertEquals(old.revision() + 501, revision);
+            assertEquals(revision, page.revision());
+            OptionalLong before = OptionalLong.of(restored.index() - 1);
+            assertEquals(
+                    "compacted",
+                    assertThrows(TrivetException.class, () -> client.log(before, false, TIMEOUT))
+                            .code());
+            client.reportArchive(old.incarnation(), Duration.ZERO, TIMEOUT);
+            assertFalse(run("status", endpoint).contains("archive:"));
+        }
+    }
+
+    private static String run(String... arguments) {
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out);
+        assertEquals(0, Main.run(writer, writer, arguments), out::toString);
+        return out.toString();
+    }
+}
