@@ -94,8 +94,9 @@ class LogPagesTest {
     }
 
     private static LogRecord record(Entry entry) {
-        return EntryCodec.proposal(
-                new EntryId(entry.index(), entry.term()), entry.data().array());
+        byte[] proposal = new byte[entry.data().remaining()];
+        entry.data().get(0, proposal);
+        return EntryCodec.proposal(new EntryId(entry.index(), entry.term()), proposal);
     }
 
     private Entry commit(Command command) throws IOException {
