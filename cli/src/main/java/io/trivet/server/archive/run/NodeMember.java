@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public record NodeMember(URI node, TrivetClient client) implements Member {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMember.class);
 
-    /** With the default interval, a write is still stored within 15 s if one node hangs. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    /** The one attempt gets a third. So with the default interval, a write is still stored within 15 s if a node hangs. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     /** A node reads what is new since its last snapshot before it sends a backup. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(10);
