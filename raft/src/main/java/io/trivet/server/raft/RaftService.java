@@ -13,6 +13,7 @@ import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
 import io.trivet.server.raft.jraft.CommitNotices;
 import io.trivet.server.raft.jraft.DivergenceCheck;
+import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.server.raft.jraft.JRaftNode;
 import io.trivet.server.raft.jraft.JRaftParts;
 import io.trivet.server.raft.jraft.LogApplier;
@@ -169,8 +170,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         reads = new Reads(config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
         log = new ClusterLog(scheduler, writes, reads, clock, storage);
         long firstTerm = members.formation().firstTerm();
-        pages = new LogPages(
-                storage.logFiles(), store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
+        pages = new LogPages(this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
         reports = new PeerReports(context);
 
         LeaderConnection leader = network.leaderConnection();
@@ -179,6 +179,12 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 scheduler, config, local.folder(), members, network.transport(), ownLog, restartCheck, local.fatal()));
         elections = local.opened(new Elections(config.raft(), context, node.voter(storage, leader), leader));
         listen();
+    }
+
+    /** Reads for {@link LogPages}, whose thread verifies the entry next. */
+    private byte @Nullable [] record(long index) throws IOException {
+        JRaftGlobals.useFastChecksums();
+        return storage.logFiles().read(index);
     }
 
     private LogApplier applier(Leadership leadership, ClusterClock clock) {

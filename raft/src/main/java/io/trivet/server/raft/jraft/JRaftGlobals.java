@@ -25,6 +25,11 @@ public final class JRaftGlobals {
 
     private JRaftGlobals() {}
 
+    /** Has the calling thread, which is none of JRaft's, verify entries with the faster checksum from now on. */
+    public static void useFastChecksums() {
+        SlicedCrc64.useOnThisThread();
+    }
+
     /** Applies the settings that all groups share; must be called before anything of JRaft is used. */
     public static void load() {
         // initializing this class does it
