@@ -1,20 +1,26 @@
 package io.trivet.server.archive.age;
 
 import com.exceptionfactory.jagged.RecipientStanzaReader;
-import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Private keys. Thread-safe. */
 public final class Identities {
     public static final Identities NONE = new Identities(List.of());
+
+    private static final int MAX_BYTES = 1 << 20;
 
     private final List<RecipientStanzaReader> keys;
 
@@ -22,21 +28,84 @@ public final class Identities {
         this.keys = keys;
     }
 
-    /** @throws IllegalArgumentException when a file is not one of {@code age-keygen}; the message is for the operator */
+    /**
+     * Reads each file once, so it may be a pipe. {@code -} is standard input.
+     *
+     * @throws IllegalArgumentException when a file is not one of {@code age-keygen}; the message is for the operator
+     */
     public static Identities read(List<Path> files) {
         List<RecipientStanzaReader> keys = new ArrayList<>();
         for (Path file : files) {
-            try {
-                for (String line : Files.readAllLines(file)) {
-                    if (!line.isBlank() && !line.startsWith("#")) {
-                        keys.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(line));
-                    }
+            String name = file.toString();
+            if (KeyText.isSecret(name) && !Files.exists(file)) {
+                throw new IllegalArgumentException("the identity is a private key; give the name of the file that has it");
+            } else if (name.startsWith(KeyText.PUBLIC) && !name.contains(".") && !Files.exists(file)) {
+                throw new IllegalArgumentException("the identity is a public key; give the file with its private key");
+            }
+            String subject = name.equals("-") ? "the identity on standard input" : "the identity file " + name;
+            keys.addAll(parse(text(file, subject), subject));
+        }
+        return new Identities(List.copyOf(keys));
+    }
+
+    /** Reads from a channel, because the streams of some JDKs seek, which fails for a pipe. */
+    private static String text(Path file, String subject) {
+        ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES + 1);
+        try (ReadableByteChannel in =
+                file.toString().equals("-") ? Channels.newChannel(System.in) : Files.newByteChannel(file)) {
+            while (in.read(bytes) >= 0) {
+                if (!bytes.hasRemaining()) {
+                    throw new IllegalArgumentException(subject + " is larger than 1 MiB, so it is not from age-keygen");
                 }
-            } catch (IOException | GeneralSecurityException e) {
-                throw new IllegalArgumentException("cannot read " + file, e);
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read " + subject + ": " + Disk.reason(e), e);
+        }
+        int mark = bytes.getChar(0); // PowerShell writes UTF-16
+        boolean isWide = mark == 0xFEFF || mark == 0xFFFE;
+        return (isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .decode(bytes.flip())
+                .toString();
+    }
+
+    private static List<RecipientStanzaReader> parse(String text, String subject) {
+        if (text.startsWith("age-encryption.org/") || text.contains("BEGIN AGE ENCRYPTED FILE")) {
+            throw new IllegalArgumentException(
+                    subject + " is encrypted; if a passphrase protects it, give <(age -d FILE) instead");
+        }
+        List<RecipientStanzaReader> keys = new ArrayList<>();
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = KeyText.clean(lines.get(i));
+            if (!line.isEmpty() && !line.startsWith("#")) {
+                keys.add(key(line, "line " + (i + 1) + " of " + subject));
             }
         }
-        return new Identities(keys);
+        if (keys.isEmpty()) {
+            throw new IllegalArgumentException(subject + " has no private key, which begins with " + KeyText.PRIVATE);
+        }
+        return keys;
+    }
+
+    /** No message repeats the line, and no exception has a cause that might. */
+    private static RecipientStanzaReader key(String line, String subject) {
+        String key = line.toUpperCase(Locale.ROOT);
+        String unsupported = KeyText.unsupported(line);
+        String problem;
+        if (unsupported != null) {
+            problem = unsupported;
+        } else if (key.matches("(PUBLIC KEY: *)?AGE1.*")) {
+            problem = "is a public key; decrypting needs the private key, which begins with " + KeyText.PRIVATE;
+        } else if (!key.startsWith(KeyText.PRIVATE)) {
+            problem = "is not a private key, which begins with " + KeyText.PRIVATE;
+        } else {
+            try {
+                return X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key);
+            } catch (IllegalArgumentException | GeneralSecurityException e) {
+                problem = KeyText.TYPO;
+            }
+        }
+        throw new IllegalArgumentException(subject + " " + problem);
     }
 
     public boolean isEmpty() {
@@ -44,16 +113,17 @@ public final class Identities {
     }
 
     /**
-     * Decrypts a stream. Closing the result closes it.
+     * Decrypts a stream. Closing the result closes it, and so does a failure of this call.
      *
      * @throws AgeException here or while reading, when no key fits or the stream is corrupt; the stream's own failures pass unchanged
      */
     public InputStream decrypt(InputStream in) throws IOException {
         try {
-            return Channels.newInputStream(
-                    new StandardDecryptingChannelFactory().newDecryptingChannel(Channels.newChannel(in), keys));
-        } catch (GeneralSecurityException e) {
-            throw new AgeException(true, "is encrypted for another key", e);
+            return new DecryptingStream(in, keys);
+        } catch (IOException | RuntimeException e) {
+            try (in) {
+                throw e;
+            }
         }
     }
 }

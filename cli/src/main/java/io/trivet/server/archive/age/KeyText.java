@@ -1,0 +1,47 @@
+package io.trivet.server.archive.age;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the kinds of keys that people have. */
+final class KeyText {
+    static final String PUBLIC = "age1";
+    static final String PRIVATE = "AGE-SECRET-KEY-1";
+    static final String TYPO = "has a typo or is incomplete: its checksum is wrong";
+
+    private static final int PUBLIC_LENGTH = 62;
+    private static final Pattern SSH = Pattern.compile("^(sk-)?(ssh|ecdsa)-|begin (openssh|rsa) private key");
+    private static final Pattern PLUGIN = Pattern.compile("^age-plugin-|^age1[a-z-]+1");
+
+    private KeyText() {}
+
+    /** Without byte order marks, and without the blanks and quotes around it. */
+    static String clean(String text) {
+        return text.replace("\uFEFF", "").replaceAll("^[\\h\\v\"']+|[\\h\\v\"']+$", "");
+    }
+
+    /** Whether a text has a private key, so that no message may repeat it. */
+    static boolean isSecret(String text) {
+        return text.toUpperCase(Locale.ROOT).contains("SECRET-KEY-");
+    }
+
+    /** The end of a sentence about a key that {@code age} can use and Trivet cannot. Null for any other text. */
+    static @Nullable String unsupported(String text) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        boolean mayBeTypo = lower.length() == PUBLIC_LENGTH && lower.startsWith(PUBLIC); // such as 1 for l
+        String kind;
+        if (mayBeTypo) {
+            return null;
+        } else if (lower.startsWith("age1pq1") || lower.startsWith("age-secret-key-pq-")) {
+            kind = "a post-quantum key";
+        } else if (PLUGIN.matcher(lower).find()) {
+            kind = "a key of an age plugin";
+        } else if (SSH.matcher(lower).find()) {
+            kind = "an SSH key";
+        } else {
+            return null;
+        }
+        return "is " + kind + ", but only the X25519 keys of age-keygen are supported";
+    }
+}
