@@ -34,6 +34,8 @@
   <logger name="com.alipay.sofa.jraft.util" level="ERROR" additivity="false">
     <appender-ref ref="THREADS"/>
   </logger>
+  <!-- The archive's messages name the causes. The SDK's may quote credentials. -->
+  <logger name="software.amazon.awssdk" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

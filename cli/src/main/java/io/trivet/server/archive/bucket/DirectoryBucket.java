@@ -4,60 +4,293 @@ import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Objects as files below a directory. */
+/** Objects as files below a directory, which other processes may use at the same time. */
 public final class DirectoryBucket implements Bucket {
-    private final Path root;
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryBucket.class);
+    private static final Pattern PART = Pattern.compile(".*\\.[0-9a-f]{16}\\.part");
 
+    /** A part that is being written changes all the time. */
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
+    /** So much is synced at once. One sync of a whole base would delay a node on the same disk. */
+    private static final long STEP_BYTES = 8 << 20;
+
+    private static final int MAX_ATTEMPTS = 20;
+
+    private final Path root;
+    private final Set<Path> skipped = ConcurrentHashMap.newKeySet();
+
+    /** @param name ends with a slash for a directory, which gives the order of S3 */
+    private record Entry(String name, Path path, BasicFileAttributes attributes) {
+        static final Comparator<Entry> ORDER =
+                Comparator.comparing(entry -> entry.name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+    }
+
+    @FunctionalInterface
+    private interface Visitor {
+        void visit(Entry file) throws IOException;
+    }
+
+    /** @param root is never created: if it is missing, its disk may not be mounted */
     public DirectoryBucket(Path root) {
         this.root = root;
     }
 
+    /** Fails unless the directory exists. */
+    public static DirectoryBucket open(Path root) throws BucketException {
+        DirectoryBucket bucket = new DirectoryBucket(root);
+        bucket.requireRoot();
+        return bucket;
+    }
+
+    /** Creates the directory if it is missing. */
+    public static DirectoryBucket create(Path root) throws BucketException {
+        try {
+            Disk.makeFolders(root);
+        } catch (IOException e) {
+            if (!Files.exists(root)) {
+                throw failure("cannot create the directory " + root, e);
+            }
+        }
+        return open(root);
+    }
+
+    private void requireRoot() throws BucketException {
+        boolean isDirectory;
+        try {
+            isDirectory = Files.readAttributes(root, BasicFileAttributes.class).isDirectory();
+        } catch (NoSuchFileException e) {
+            throw new BucketException(
+                    Kind.REFUSED, "there is no directory " + root + "; check the path, and that its disk is mounted", e);
+        } catch (IOException e) {
+            throw failure("cannot open the directory " + root, e);
+        }
+        if (!isDirectory) {
+            throw new BucketException(Kind.REFUSED, root + " is a file, but an archive is a directory", null);
+        }
+    }
+
     @Override
     public void put(String name, Path file) throws IOException {
+        requireRoot();
         Path object = root.resolve(name);
-        Path part = root.resolve(name + ".part");
-        Disk.makeFolders(Disk.parent(object));
-        Files.copy(file, part, StandardCopyOption.REPLACE_EXISTING);
-        Disk.sync(part);
-        Disk.rename(part, object);
+        String random = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+        Path part = root.resolve(name + "." + random + ".part");
+        List<Path> directories = directories(name);
+        try (FileChannel source = FilePart.open(file)) {
+            FreeSpace.require(root, source.size());
+            try (FileChannel target = createPart(directories, part)) {
+                copy(source, target);
+            }
+            Files.move(part, object, StandardCopyOption.ATOMIC_MOVE);
+            for (Path directory : directories) { // also those that another process has made, and may not have synced
+                Disk.sync(directory);
+            }
+            Disk.sync(root);
+        } catch (IOException e) {
+            deleteQuietly(part);
+            throw failure("cannot write " + object, e);
+        }
+    }
+
+    /** Those between the root and an object, from the top. */
+    private List<Path> directories(String name) {
+        List<Path> directories = new ArrayList<>();
+        for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
+            directories.add(root.resolve(name.substring(0, slash)));
+        }
+        return directories;
+    }
+
+    /** Until the part is in it, a {@link #delete} may remove the directory again. */
+    private static FileChannel createPart(List<Path> directories, Path part) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                for (Path directory : directories) {
+                    createDirectory(directory);
+                }
+                return Disk.createFile(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            } catch (NoSuchFileException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static void createDirectory(Path directory) throws IOException {
+        try {
+            Disk.close(Files.createDirectory(directory));
+        } catch (FileAlreadyExistsException e) {
+            // if it is a file, the next step fails
+        }
+    }
+
+    private static void copy(FileChannel source, FileChannel target) throws IOException {
+        long size = source.size();
+        long position = 0;
+        do {
+            long count = source.transferTo(position, Math.min(STEP_BYTES, size - position), target);
+            if (count == 0 && position < size) {
+                throw new IOException("its source has become shorter");
+            }
+            position += count;
+            target.force(true);
+        } while (position < size);
+    }
+
+    private static void deleteQuietly(Path path) {
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            // a part is left to deleteAbandoned, and a directory is still in use
+        }
     }
 
     @Override
     public InputStream get(String name) throws IOException {
+        Path object = root.resolve(name);
         try {
-            return Files.newInputStream(root.resolve(name));
+            long size = Files.size(object);
+            return new Reading(object, FileChannel.open(object), size);
         } catch (NoSuchFileException e) {
-            throw new BucketException(Kind.MISSING, root.resolve(name) + " is missing", e);
+            requireRoot();
+            throw new BucketException(Kind.MISSING, object + " is missing", e);
+        } catch (IOException e) {
+            throw failure("cannot read " + object, e);
         }
     }
 
     @Override
     public void list(String prefix, Listing listing) throws IOException {
-        if (!Files.isDirectory(root.resolve(prefix))) {
-            return;
-        }
-        for (Path child : Disk.list(root.resolve(prefix))) {
-            String name = prefix + child.getFileName();
-            if (Files.isDirectory(child)) {
-                list(name + "/", listing);
-            } else if (!name.endsWith(".part")) {
-                listing.accept(name, Files.size(child));
+        walk(prefix, file -> {
+            if (!PART.matcher(file.name).matches()) {
+                listing.accept(file.name, file.attributes.size());
+            }
+        });
+    }
+
+    private void walk(String prefix, Visitor visitor) throws IOException {
+        requireRoot();
+        walk(prefix, root.resolve(prefix), new HashSet<>(), visitor);
+        requireRoot(); // or the rest has only seemed to be deleted
+    }
+
+    /** @param above the directories on the way here, to which a symbolic link may lead back */
+    private void walk(String prefix, Path directory, Set<Object> above, Visitor visitor) throws IOException {
+        for (Entry entry : entries(prefix, directory)) {
+            Object key = entry.attributes.fileKey() == null ? entry.path : entry.attributes.fileKey();
+            if (entry.attributes.isRegularFile()) {
+                visitor.visit(entry);
+            } else if (entry.attributes.isDirectory() && !isForeign(prefix, entry.path) && above.add(key)) {
+                walk(entry.name, entry.path, above, visitor);
+                above.remove(key);
             }
         }
     }
 
-    @Override
-    public void delete(String name) throws IOException {
-        Files.deleteIfExists(root.resolve(name));
+    /** An unreadable directory at the top may be another program's. Further down, skipping one would hide a part of an archive. */
+    private boolean isForeign(String prefix, Path directory) {
+        if (directory.endsWith("lost+found")) {
+            return true;
+        } else if (!prefix.isEmpty() || !isDenied(directory)) {
+            return false;
+        }
+        if (skipped.add(directory)) {
+            LOG.warn("skipping {}, which this user may not read", directory);
+        }
+        return true;
+    }
+
+    private static boolean isDenied(Path directory) {
+        try {
+            Files.newDirectoryStream(directory).close();
+            return false;
+        } catch (IOException e) {
+            return e instanceof AccessDeniedException;
+        }
+    }
+
+    private static List<Entry> entries(String prefix, Path directory) throws BucketException {
+        List<Entry> entries = new ArrayList<>();
+        try {
+            for (Path child : Disk.list(directory)) {
+                try {
+                    BasicFileAttributes attributes = Files.readAttributes(child, BasicFileAttributes.class);
+                    String name = prefix + child.getFileName() + (attributes.isDirectory() ? "/" : "");
+                    entries.add(new Entry(name, child, attributes));
+                } catch (NoSuchFileException e) {
+                    // deleted or renamed meanwhile
+                }
+            }
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException e) {
+            throw failure("cannot list " + directory, e);
+        }
+        entries.sort(Entry.ORDER);
+        return entries;
     }
 
     @Override
-    public void deleteAbandoned(String prefix) {}
+    public void delete(String name) throws IOException {
+        Path object = root.resolve(name);
+        try {
+            Files.deleteIfExists(object);
+        } catch (IOException e) {
+            throw failure("cannot delete " + object, e);
+        }
+        if (name.contains("/") && Files.isDirectory(Disk.parent(object), LinkOption.NOFOLLOW_LINKS)) {
+            deleteQuietly(Disk.parent(object)); // succeeds only if it is empty
+        }
+    }
+
+    @Override
+    public void deleteAbandoned(String prefix) throws IOException {
+        Instant limit = Instant.now().minus(ABANDONED_AFTER);
+        walk(prefix, file -> {
+            if (PART.matcher(file.name).matches()
+                    && file.attributes.lastModifiedTime().toInstant().isBefore(limit)) {
+                delete(file.name);
+            }
+        });
+    }
+
+    private static BucketException failure(String what, IOException e) {
+        if (e instanceof BucketException described) {
+            return described;
+        }
+        String reason = e instanceof ClosedByInterruptException ? "it was interrupted" : Disk.reason(e);
+        return new BucketException(Disk.hasFailed(e) ? Kind.UNAVAILABLE : Kind.REFUSED, what + ": " + reason, e);
+    }
 
     @Override
     public void close() {}
@@ -65,5 +298,36 @@ public final class DirectoryBucket implements Bucket {
     @Override
     public String toString() {
         return root.toString();
+    }
+
+    /** An object's bytes. */
+    private static final class Reading extends BlockStream {
+        private final Path object;
+        private final FileChannel file;
+        private final long size;
+
+        Reading(Path object, FileChannel file, long size) {
+            this.object = object;
+            this.file = file;
+            this.size = size;
+        }
+
+        @Override
+        int readSome(byte[] bytes, int offset, int length) throws IOException {
+            try {
+                int count = file.read(ByteBuffer.wrap(bytes, offset, length));
+                if (count < 0 && file.position() < size) {
+                    throw new IOException("it has become shorter");
+                }
+                return count;
+            } catch (IOException e) {
+                throw failure("cannot read " + object, e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
     }
 }

@@ -1,0 +1,72 @@
+package io.trivet.server.archive.bucket;
+
+import io.trivet.server.archive.bucket.BucketException.Kind;
+import io.trivet.statemachine.disk.Disk;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** A range of a file to upload. It is read again for each digest and attempt, so it is never in memory. */
+record FilePart(FileChannel file, long start, long length) {
+    /** S3 allows 10,000, and some other stores only so many. */
+    private static final int MAX_PARTS = 1_000;
+
+    static FileChannel open(Path file) throws BucketException {
+        try {
+            return FileChannel.open(file);
+        } catch (IOException e) {
+            throw new BucketException(Kind.UNAVAILABLE, "cannot read " + file + ": " + Disk.reason(e), e);
+        }
+    }
+
+    /** At least one part. All but the last have the same size, as R2 demands. */
+    List<FilePart> split(long minBytes) {
+        long each = Math.max(minBytes, (length + MAX_PARTS - 1) / MAX_PARTS);
+        List<FilePart> parts = new ArrayList<>();
+        for (long done = 0; done < length || parts.isEmpty(); done += each) {
+            parts.add(new FilePart(file, start + done, Math.min(each, length - done)));
+        }
+        return parts;
+    }
+
+    /** For {@code Content-MD5}, which every store checks, and Object Lock requires. */
+    String md5() throws IOException {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("MD5");
+            stream().transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            return Base64.getEncoder().encodeToString(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has MD5", e);
+        }
+    }
+
+    /** Need not be closed. */
+    InputStream stream() {
+        return new BlockStream() {
+            private long done;
+
+            @Override
+            int readSome(byte[] bytes, int offset, int max) throws IOException {
+                if (done == length) {
+                    return -1;
+                }
+                int count = file.read(ByteBuffer.wrap(bytes, offset, (int) Math.min(max, length - done)), start + done);
+                if (count < 0) {
+                    throw new EOFException("its source has become shorter");
+                }
+                done += count;
+                return count;
+            }
+        };
+    }
+}

@@ -1,0 +1,103 @@
+package io.trivet.server.archive.bucket;
+
+import io.trivet.server.archive.bucket.BucketException.Kind;
+import io.trivet.server.archive.bucket.S3Failures.Action;
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+
+/** An object's bytes. When the connection breaks, it requests the rest of the same object. For one thread. */
+final class S3Download extends BlockStream {
+    /** Without a byte between them. The first follows at once, since a server closes the connection of a slow reader. */
+    private static final int MAX_RESUMES = 5;
+
+    private final S3Client client;
+    private final S3Failures failures;
+    private final String name;
+    private final Duration pause;
+    private final GetObjectResponse first;
+    private ResponseInputStream<GetObjectResponse> body;
+    private long position;
+    private boolean isClosed;
+
+    /** @param pause before the second resume; it grows with each further one */
+    S3Download(S3Client client, S3Failures failures, String name, Duration pause) {
+        this.client = client;
+        this.failures = failures;
+        this.name = name;
+        this.pause = pause;
+        this.body = send(request());
+        this.first = body.response();
+    }
+
+    private GetObjectRequest.Builder request() {
+        S3Location location = failures.location();
+        return GetObjectRequest.builder().bucket(location.bucket()).key(location.key(name));
+    }
+
+    private ResponseInputStream<GetObjectResponse> send(GetObjectRequest.Builder request) {
+        return client.getObject(request.build(), ResponseTransformer.toInputStream(Duration.ZERO)); // may be read late
+    }
+
+    @Override
+    int readSome(byte[] bytes, int offset, int length) throws IOException {
+        if (isClosed) {
+            throw failures.of(Action.READ, name, new IOException("the stream is closed"));
+        }
+        for (int resumes = 0; ; resumes++) {
+            try {
+                if (resumes > 0) {
+                    Thread.sleep(pause.toMillis() * (resumes - 1));
+                    resume();
+                }
+                return readBody(bytes, offset, length);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw failures.of(Action.READ, name, e);
+            } catch (IOException | RuntimeException e) {
+                BucketException failure = failures.of(Action.READ, name, e);
+                if (resumes == MAX_RESUMES
+                        || failure.kind() != Kind.UNAVAILABLE
+                        || failures.transport().isStopped()) {
+                    close();
+                    throw failure;
+                }
+                body.abort();
+            }
+        }
+    }
+
+    private int readBody(byte[] bytes, int offset, int length) throws IOException {
+        Long size = first.contentLength();
+        if (size != null && position == size) {
+            return -1;
+        }
+        int count = body.read(bytes, offset, length);
+        if (count < 0 && size != null) {
+            throw new EOFException("the response has ended early");
+        }
+        position += Math.max(count, 0);
+        return count;
+    }
+
+    private void resume() throws IOException {
+        body = send(request().range("bytes=" + position + "-").ifMatch(first.eTag()));
+        String range = body.response().contentRange();
+        if (range == null) { // a proxy has ignored the range
+            body.skipNBytes(position);
+        } else if (!range.startsWith("bytes " + position + "-")) {
+            throw new IOException("the response has another range");
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        body.abort();
+    }
+}

@@ -1,0 +1,213 @@
+package io.trivet.server.archive.bucket;
+
+import io.trivet.server.archive.bucket.BucketException.Kind;
+import io.trivet.server.tls.TlsProblem;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
+import java.util.Objects;
+import java.util.Set;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/**
+ * Turns the SDK's failures into sentences that name the cause and the cure. The results have no cause, whose message might quote a secret.
+ *
+ * @param server the endpoint, for messages
+ */
+record S3Failures(S3Location location, String server, String region, S3Credentials credentials, S3Transport transport) {
+    /** Codes of a status below 500 that may pass. */
+    private static final Set<String> PASSING = Set.of(
+            "RequestTimeout",
+            "BadDigest",
+            "XAmzContentSHA256Mismatch",
+            "IncompleteBody",
+            "NoSuchUpload",
+            "InvalidPart",
+            "OperationAborted",
+            "IDPCommunicationError",
+            "Throttling",
+            "QuotaExceeded",
+            "XMinioAdminBucketQuotaExceeded");
+
+    /** What a call does, and the permission that it needs. */
+    enum Action {
+        WRITE("write", "s3:PutObject"),
+        READ("read", "s3:GetObject"),
+        LIST("list", "s3:ListBucket"),
+        DELETE("delete", "s3:DeleteObject, and a bucket that is not write-once"),
+        CLEAN("delete the abandoned uploads of", "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload");
+
+        private final String verb;
+        private final String needs;
+
+        Action(String verb, String needs) {
+            this.verb = verb;
+            this.needs = needs;
+        }
+    }
+
+    private record Cause(Kind kind, String text) {}
+
+    BucketException of(Action action, String name, Exception failure) {
+        BucketException described = cause(failure, BucketException.class);
+        Cause cause;
+        if (transport.isStopped()) {
+            cause = new Cause(Kind.UNAVAILABLE, "it was interrupted");
+        } else if (described != null) {
+            return described;
+        } else if (failure instanceof AwsServiceException response) {
+            if (action == Action.READ && code(response).equals("NoSuchKey")) {
+                return new BucketException(Kind.MISSING, location.url(name) + " is missing", null);
+            }
+            cause = ofResponse(action, response);
+        } else {
+            cause = ofConnection(failure);
+        }
+        return sentence(action, name, cause);
+    }
+
+    /** For a successful response that lacks what every S3 server sends. */
+    BucketException notS3(Action action, String name) {
+        return sentence(action, name, notS3("with something else"));
+    }
+
+    private Cause notS3(String how) {
+        return refused(server + " is not an S3 server, it responds " + how + "; check --s3-endpoint and its port");
+    }
+
+    private BucketException sentence(Action action, String name, Cause cause) {
+        return new BucketException(cause.kind, "cannot " + action.verb + " " + location.url(name) + ": " + cause.text, null);
+    }
+
+    private Cause ofResponse(Action action, AwsServiceException response) {
+        int status = response.statusCode();
+        String code = code(response);
+        String actualRegion = header(response, "x-amz-bucket-region");
+        if (status < 403 && !actualRegion.isEmpty() && !actualRegion.equals(region)) {
+            String name = credentials.quote(actualRegion);
+            return refused("the bucket is in the region " + name + ", not " + region + "; give --s3-region " + name);
+        } else if (status / 100 == 3) {
+            return refused(server + " redirects elsewhere, which is not followed; check --s3-endpoint and --s3-region");
+        }
+        String said = " (" + credentials.quote(text(response)) + ")";
+        return switch (code) {
+            case "NoSuchBucket" -> refused(
+                    server + " has no bucket " + location.bucket() + "; check its name, or create it");
+            case "InvalidAccessKeyId" -> refused(server + " does not know the access key ID of " + credentials);
+            case "SignatureDoesNotMatch" -> refused("the secret access key of " + credentials
+                    + " is wrong, or a proxy changes the requests to " + server);
+            case "ExpiredToken", "TokenRefreshRequired" -> refused(
+                    "the credentials of " + credentials + " have expired; renew them");
+            case "InvalidToken", "InvalidTokenId" -> refused("the session token of " + credentials + " is invalid");
+            case "RequestTimeTooSkewed" -> refused(
+                    "the clocks of this machine and " + server + " differ too much; synchronize them");
+            case "AuthorizationHeaderMalformed", "IllegalLocationConstraintException", "InvalidRegion", "InvalidRegionName" -> refused(
+                    server + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
+            case "AccessDenied" -> refused(
+                    "access is denied to " + credentials + "; this needs " + action.needs + said);
+            default -> {
+                if (!isRefusal(response)) {
+                    yield new Cause(Kind.UNAVAILABLE, server + " has failed" + said);
+                }
+                yield code.isEmpty() ? notS3("with the HTTP status " + status) : refused(server + " refuses it" + said);
+            }
+        };
+    }
+
+    private Cause ofConnection(Exception failure) {
+        SSLException tls = cause(failure, SSLException.class);
+        CertificateException certificate = cause(failure, CertificateException.class);
+        String text = credentials.quote(text(failure));
+        String reason;
+        if (tls != null && certificate != null) {
+            String problem = TlsProblem.of(tls);
+            return refused(server + " is not trusted: " + problem
+                    + (problem.equals(TlsProblem.UNKNOWN_CA) ? "; give that CA with --s3-ca" : ""));
+        } else if (tls != null && text.matches(".*([Uu]nrecognized SSL message|plaintext connection).*")) {
+            return refused(server + " does not speak TLS; if that is intended, begin the endpoint with http://");
+        } else if (text.contains("Invalid status line")) {
+            return notS3("without plain HTTP");
+        } else if (cause(failure, UnresolvedAddressException.class) != null) {
+            reason = "cannot be reached: its host name is unknown";
+        } else if (cause(failure, HttpConnectTimeoutException.class) != null) {
+            reason = "cannot be reached: connecting has timed out";
+        } else if (cause(failure, ConnectException.class) != null) {
+            reason = "cannot be reached: the connection is refused, or there is no route";
+        } else if (cause(failure, HttpTimeoutException.class) != null) {
+            reason = "does not respond: " + text;
+        } else if (failure instanceof SdkException && text.matches("(?i).*(XML|unmarshall|ParseError).*")) {
+            return notS3("with something other than XML");
+        } else if (cause(failure, IOException.class) != null) {
+            return new Cause(Kind.UNAVAILABLE, "the transfer with " + server + " has failed (" + text + ")");
+        } else {
+            reason = "cannot be used (" + text + ")";
+        }
+        return new Cause(Kind.UNAVAILABLE, server + " " + reason);
+    }
+
+    private static Cause refused(String text) {
+        return new Cause(Kind.REFUSED, text);
+    }
+
+    /** Whether a server has responded, and repeating the request would not help. */
+    static boolean isRefusal(Exception failure) {
+        if (!(failure instanceof AwsServiceException response) || PASSING.contains(code(response))) {
+            return false;
+        }
+        int status = response.statusCode();
+        return status == 501 || (status / 100 == 4 && status != 408 && status != 429);
+    }
+
+    /** Whether a connection was made, and then closed without a response. */
+    static boolean isCutOff(Exception failure) {
+        return cause(failure, IOException.class) != null
+                && cause(failure, BucketException.class) == null
+                && cause(failure, ConnectException.class) == null
+                && cause(failure, HttpTimeoutException.class) == null;
+    }
+
+    /** The words of the server, or of the innermost failure that has some. They may have secrets. */
+    static String text(Exception failure) {
+        if (failure instanceof AwsServiceException response) {
+            AwsErrorDetails details = response.awsErrorDetails();
+            return code(response).isEmpty()
+                    ? "HTTP status " + response.statusCode()
+                    : code(response) + ": " + Objects.requireNonNullElse(details.errorMessage(), "");
+        } else if (cause(failure, ConnectException.class) != null) {
+            return "its server cannot be reached";
+        }
+        String text = failure.toString();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            text = Objects.requireNonNullElse(cause.getMessage(), text);
+        }
+        return text;
+    }
+
+    private static String code(AwsServiceException response) {
+        AwsErrorDetails details = response.awsErrorDetails();
+        return details == null ? "" : Objects.requireNonNullElse(details.errorCode(), "");
+    }
+
+    private static String header(AwsServiceException response, String name) {
+        AwsErrorDetails details = response.awsErrorDetails();
+        return details == null || details.sdkHttpResponse() == null
+                ? ""
+                : details.sdkHttpResponse().firstMatchingHeader(name).orElse("");
+    }
+
+    static <T extends Throwable> @Nullable T cause(Throwable failure, Class<T> type) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (type.isInstance(cause)) {
+                return type.cast(cause);
+            }
+        }
+        return null;
+    }
+}
