@@ -225,6 +225,15 @@
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache5-client</artifactId>
           </exclusion>
+          <!-- No call of the archive is an event stream. -->
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>http-auth-aws-eventstream</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>eventstream</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
@@ -245,12 +254,16 @@
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache5-client</artifactId>
           </exclusion>
+          <!-- No call of the archive is an event stream. -->
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>http-auth-aws-eventstream</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>eventstream</artifactId>
+          </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>software.amazon.awssdk</groupId>
-        <artifactId>url-connection-client</artifactId>
-        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>com.exceptionfactory.jagged</groupId>

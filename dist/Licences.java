@@ -11,7 +11,7 @@ import java.util.zip.ZipFile;
 
 /**
  * Copies the licences that libraries bring in their JARs, each library's to a folder of its own. Run from its source by
- * {@code dist/package}, as one process for all of them: {@code java Licences.java LIBRARIES LICENCES}.
+ * {@code dist/package}, as one process for all of them: {@code java Licences.java LICENCES LIBRARIES...}.
  */
 final class Licences {
     private static final Pattern LICENCE =
@@ -20,10 +20,12 @@ final class Licences {
     private Licences() {}
 
     public static void main(String[] arguments) throws IOException {
-        try (DirectoryStream<Path> libraries = Files.newDirectoryStream(Path.of(arguments[0]), "*.jar")) {
-            for (Path library : libraries) {
-                String name = library.getFileName().toString().replaceAll("\\.jar$", "");
-                copy(library, Path.of(arguments[1], name));
+        for (String directory : List.of(arguments).subList(1, arguments.length)) {
+            try (DirectoryStream<Path> libraries = Files.newDirectoryStream(Path.of(directory), "*.jar")) {
+                for (Path library : libraries) {
+                    String name = library.getFileName().toString().replaceAll("\\.jar$", "");
+                    copy(library, Path.of(arguments[0], name));
+                }
             }
         }
     }

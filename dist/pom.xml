@@ -25,6 +25,15 @@
       <artifactId>trivet-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- For the table of licences: these are in lib/s3, and the module above does not pass them on. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
