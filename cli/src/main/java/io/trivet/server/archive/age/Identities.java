@@ -38,7 +38,8 @@ public final class Identities {
         for (Path file : files) {
             String name = file.toString();
             if (KeyText.isSecret(name) && !Files.exists(file)) {
-                throw new IllegalArgumentException("the identity is a private key; give the name of the file that has it");
+                throw new IllegalArgumentException(
+                        "the identity is a private key; give the name of the file that has it");
             } else if (name.startsWith(KeyText.PUBLIC) && !name.contains(".") && !Files.exists(file)) {
                 throw new IllegalArgumentException("the identity is a public key; give the file with its private key");
             }

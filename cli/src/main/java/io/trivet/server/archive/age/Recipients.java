@@ -32,7 +32,8 @@ public final class Recipients {
         }
         List<RecipientStanzaWriter> keys = new ArrayList<>();
         for (String text : texts) {
-            keys.add(parse(KeyText.clean(text), texts.size() == 1 ? "the recipient" : "recipient " + (keys.size() + 1)));
+            keys.add(
+                    parse(KeyText.clean(text), texts.size() == 1 ? "the recipient" : "recipient " + (keys.size() + 1)));
         }
         return new Recipients(List.copyOf(keys));
     }

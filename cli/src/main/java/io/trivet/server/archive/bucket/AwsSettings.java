@@ -40,8 +40,7 @@ final class AwsSettings {
     }
 
     /** The first of these variables that is not blank. */
-    @Nullable
-    String variable(String... names) {
+    @Nullable String variable(String... names) {
         for (String name : names) {
             String value = options.environment().getOrDefault(name, "").strip();
             if (!value.isEmpty()) {
@@ -66,15 +65,13 @@ final class AwsSettings {
     }
 
     /** Null for that of AWS in the region. */
-    @Nullable
-    URI endpoint() throws BucketException {
+    @Nullable URI endpoint() throws BucketException {
         String text = setting(options.endpoint(), "endpoint_url", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
         return text == null ? null : url(text);
     }
 
     /** Where a web identity is exchanged for credentials. Stores other than AWS do that at their own endpoint. */
-    @Nullable
-    URI tokenEndpoint() throws BucketException {
+    @Nullable URI tokenEndpoint() throws BucketException {
         String text = variable("AWS_ENDPOINT_URL_STS");
         if (text != null) {
             return url(text);
@@ -90,7 +87,10 @@ final class AwsSettings {
         try {
             URI url = new URI(text.contains("://") ? text : "https://" + text);
             String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
-            if (scheme.matches("https?") && url.getHost() != null && url.getPort() <= 0xFFFF && url.getQuery() == null) {
+            if (scheme.matches("https?")
+                    && url.getHost() != null
+                    && url.getPort() <= 0xFFFF
+                    && url.getQuery() == null) {
                 String host = url.getHost().toLowerCase(Locale.ROOT);
                 return new URI(scheme, null, host, url.getPort(), url.getPath().replaceAll("/+$", ""), null, null);
             }

@@ -89,7 +89,9 @@ public final class DirectoryBucket implements Bucket {
             isDirectory = Files.readAttributes(root, BasicFileAttributes.class).isDirectory();
         } catch (NoSuchFileException e) {
             throw new BucketException(
-                    Kind.REFUSED, "there is no directory " + root + "; check the path, and that its disk is mounted", e);
+                    Kind.REFUSED,
+                    "there is no directory " + root + "; check the path, and that its disk is mounted",
+                    e);
         } catch (IOException e) {
             throw failure("cannot open the directory " + root, e);
         }
@@ -205,16 +207,28 @@ public final class DirectoryBucket implements Bucket {
     }
 
     /** @param above the directories on the way here, to which a symbolic link may lead back */
-    private void walk(String prefix, Path directory, Set<Object> above, Visitor visitor) throws IOException {
-        for (Entry entry : entries(prefix, directory)) {
-            Object key = entry.attributes.fileKey() == null ? entry.path : entry.attributes.fileKey();
+    private void walk(String prefix, Path directory, Set<Path> above, Visitor visitor) throws IOException {
+        Path real;
+        List<Entry> entries;
+        try {
+            real = directory.toRealPath();
+            entries = entries(prefix, directory);
+        } catch (NoSuchFileException e) {
+            return;
+        } catch (IOException e) {
+            throw failure("cannot list " + directory, e);
+        }
+        if (!above.add(real)) {
+            return;
+        }
+        for (Entry entry : entries) {
             if (entry.attributes.isRegularFile()) {
                 visitor.visit(entry);
-            } else if (entry.attributes.isDirectory() && !isForeign(prefix, entry.path) && above.add(key)) {
+            } else if (entry.attributes.isDirectory() && !isForeign(prefix, entry.path)) {
                 walk(entry.name, entry.path, above, visitor);
-                above.remove(key);
             }
         }
+        above.remove(real);
     }
 
     /** An unreadable directory at the top may be another program's. Further down, skipping one would hide a part of an archive. */
@@ -239,22 +253,16 @@ public final class DirectoryBucket implements Bucket {
         }
     }
 
-    private static List<Entry> entries(String prefix, Path directory) throws BucketException {
+    private static List<Entry> entries(String prefix, Path directory) throws IOException {
         List<Entry> entries = new ArrayList<>();
-        try {
-            for (Path child : Disk.list(directory)) {
-                try {
-                    BasicFileAttributes attributes = Files.readAttributes(child, BasicFileAttributes.class);
-                    String name = prefix + child.getFileName() + (attributes.isDirectory() ? "/" : "");
-                    entries.add(new Entry(name, child, attributes));
-                } catch (NoSuchFileException e) {
-                    // deleted or renamed meanwhile
-                }
+        for (Path child : Disk.list(directory)) {
+            try {
+                BasicFileAttributes attributes = Files.readAttributes(child, BasicFileAttributes.class);
+                String name = prefix + child.getFileName() + (attributes.isDirectory() ? "/" : "");
+                entries.add(new Entry(name, child, attributes));
+            } catch (NoSuchFileException e) {
+                // deleted or renamed meanwhile
             }
-        } catch (NoSuchFileException e) {
-            return List.of();
-        } catch (IOException e) {
-            throw failure("cannot list " + directory, e);
         }
         entries.sort(Entry.ORDER);
         return entries;

@@ -139,11 +139,15 @@ public final class S3Bucket implements Bucket {
         String md5 = whole.md5();
         try {
             return client.putObject(
-                            put -> put.bucket(location.bucket()).key(location.key(name)).contentMD5(md5), body(whole))
+                            put -> put.bucket(location.bucket())
+                                    .key(location.key(name))
+                                    .contentMD5(md5),
+                            body(whole))
                     .eTag();
         } catch (RuntimeException e) {
             if (S3Failures.isCutOff(e) && !transport.isStopped()) {
-                // A server that refuses an upload may close the connection before its reason is read. This request has no body.
+                // A server that refuses an upload may close the connection before its reason is read. This request has
+                // no body.
                 abort(name, begin(name));
             }
             throw e;
@@ -166,7 +170,10 @@ public final class S3Bucket implements Bucket {
                                         .contentMD5(md5),
                                 body(part))
                         .eTag();
-                done.add(CompletedPart.builder().partNumber(number).eTag(requireTag(name, tag)).build());
+                done.add(CompletedPart.builder()
+                        .partNumber(number)
+                        .eTag(requireTag(name, tag))
+                        .build());
             }
             return client.completeMultipartUpload(complete -> complete.bucket(location.bucket())
                             .key(key)
@@ -184,7 +191,8 @@ public final class S3Bucket implements Bucket {
     }
 
     private String begin(String name) throws BucketException {
-        String upload = client.createMultipartUpload(create -> create.bucket(location.bucket()).key(location.key(name)))
+        String upload = client.createMultipartUpload(
+                        create -> create.bucket(location.bucket()).key(location.key(name)))
                 .uploadId();
         return requireTag(name, upload);
     }
@@ -258,7 +266,9 @@ public final class S3Bucket implements Bucket {
             for (MultipartUpload upload : client.listMultipartUploadsPaginator(
                             list -> list.bucket(location.bucket()).prefix(start))
                     .uploads()) {
-                if (upload.key().startsWith(start) && upload.initiated() != null && upload.initiated().isBefore(limit)) {
+                if (upload.key().startsWith(start)
+                        && upload.initiated() != null
+                        && upload.initiated().isBefore(limit)) {
                     abortAbandoned(upload);
                 }
             }
@@ -274,7 +284,8 @@ public final class S3Bucket implements Bucket {
 
     private void abortAbandoned(MultipartUpload upload) {
         try {
-            client.abortMultipartUpload(abort -> abort.bucket(location.bucket()).key(upload.key()).uploadId(upload.uploadId()));
+            client.abortMultipartUpload(
+                    abort -> abort.bucket(location.bucket()).key(upload.key()).uploadId(upload.uploadId()));
         } catch (NoSuchUploadException e) {
             // another archiver was faster
         }

@@ -49,7 +49,8 @@ final class S3Credentials implements AwsCredentialsProvider {
             provider = instanceRole(settings);
         } else if (keyId != null || secret != null) {
             source = "the environment";
-            provider = StaticCredentialsProvider.create(keys(keyId, secret, settings.variable("AWS_SESSION_TOKEN"), source));
+            provider = StaticCredentialsProvider.create(
+                    keys(keyId, secret, settings.variable("AWS_SESSION_TOKEN"), source));
         } else if (tokenFile != null) {
             source = "the web identity in " + tokenFile;
             provider = webIdentity(settings, Path.of(tokenFile), tokens);
@@ -124,9 +125,11 @@ final class S3Credentials implements AwsCredentialsProvider {
             @Nullable String keyId, @Nullable String secret, @Nullable String token, String source)
             throws BucketException {
         if (keyId == null || secret == null) {
-            throw AwsSettings.refused(source + " has " + (keyId == null ? SECRET + " but no " + KEY_ID : KEY_ID + " but no " + SECRET));
+            throw AwsSettings.refused(
+                    source + " has " + (keyId == null ? SECRET + " but no " + KEY_ID : KEY_ID + " but no " + SECRET));
         } else if (!(keyId + Objects.requireNonNullElse(token, "")).matches("[!-~]+")) { // they become headers
-            throw AwsSettings.refused("the access key ID or session token of " + source + " has a blank or an invalid character");
+            throw AwsSettings.refused(
+                    "the access key ID or session token of " + source + " has a blank or an invalid character");
         }
         return token == null
                 ? AwsBasicCredentials.create(keyId, secret)
@@ -156,7 +159,8 @@ final class S3Credentials implements AwsCredentialsProvider {
     /** A server's or library's text for a message: one short line, without secrets. */
     String quote(String text) {
         String safe = text;
-        for (String secret : Stream.concat(Stream.of(webToken), secrets.stream()).toList()) {
+        for (String secret :
+                Stream.concat(Stream.of(webToken), secrets.stream()).toList()) {
             safe = secret.length() < 4 ? safe : safe.replace(secret, "***");
         }
         safe = safe.replaceAll("[\\p{Cc}\\s]+", " ").strip();

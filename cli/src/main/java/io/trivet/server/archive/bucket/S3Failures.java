@@ -83,7 +83,8 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
     }
 
     private BucketException sentence(Action action, String name, Cause cause) {
-        return new BucketException(cause.kind, "cannot " + action.verb + " " + location.url(name) + ": " + cause.text, null);
+        return new BucketException(
+                cause.kind, "cannot " + action.verb + " " + location.url(name) + ": " + cause.text, null);
     }
 
     private Cause ofResponse(Action action, AwsServiceException response) {
@@ -98,20 +99,24 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
         }
         String said = " (" + credentials.quote(text(response)) + ")";
         return switch (code) {
-            case "NoSuchBucket" -> refused(
-                    server + " has no bucket " + location.bucket() + "; check its name, or create it");
+            case "NoSuchBucket" ->
+                refused(server + " has no bucket " + location.bucket() + "; check its name, or create it");
             case "InvalidAccessKeyId" -> refused(server + " does not know the access key ID of " + credentials);
-            case "SignatureDoesNotMatch" -> refused("the secret access key of " + credentials
-                    + " is wrong, or a proxy changes the requests to " + server);
-            case "ExpiredToken", "TokenRefreshRequired" -> refused(
-                    "the credentials of " + credentials + " have expired; renew them");
+            case "SignatureDoesNotMatch" ->
+                refused("the secret access key of " + credentials + " is wrong, or a proxy changes the requests to "
+                        + server);
+            case "ExpiredToken", "TokenRefreshRequired" ->
+                refused("the credentials of " + credentials + " have expired; renew them");
             case "InvalidToken", "InvalidTokenId" -> refused("the session token of " + credentials + " is invalid");
-            case "RequestTimeTooSkewed" -> refused(
-                    "the clocks of this machine and " + server + " differ too much; synchronize them");
-            case "AuthorizationHeaderMalformed", "IllegalLocationConstraintException", "InvalidRegion", "InvalidRegionName" -> refused(
-                    server + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
-            case "AccessDenied" -> refused(
-                    "access is denied to " + credentials + "; this needs " + action.needs + said);
+            case "RequestTimeTooSkewed" ->
+                refused("the clocks of this machine and " + server + " differ too much; synchronize them");
+            case "AuthorizationHeaderMalformed",
+                    "IllegalLocationConstraintException",
+                    "InvalidRegion",
+                    "InvalidRegionName" ->
+                refused(server + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
+            case "AccessDenied" ->
+                refused("access is denied to " + credentials + "; this needs " + action.needs + said);
             default -> {
                 if (!isRefusal(response)) {
                     yield new Cause(Kind.UNAVAILABLE, server + " has failed" + said);

@@ -82,8 +82,7 @@ final class S3Transport implements SdkHttpClient {
     @FunctionalInterface
     private interface Wait<T> {
         /** Null if there is nothing yet. */
-        @Nullable
-        T poll() throws IOException, InterruptedException;
+        @Nullable T poll() throws IOException, InterruptedException;
     }
 
     /** One request and its response. The client's threads read the request's body, and fill the queue. */
@@ -122,7 +121,8 @@ final class S3Transport implements SdkHttpClient {
         }
 
         private HttpRequest translate(SdkHttpRequest head) {
-            long length = Long.parseLong(head.firstMatchingHeader("Content-Length").orElse("0"));
+            long length =
+                    Long.parseLong(head.firstMatchingHeader("Content-Length").orElse("0"));
             ContentStreamProvider content = request.contentStreamProvider().orElse(null);
             BodyPublisher body = content == null || length == 0
                     ? BodyPublishers.noBody()

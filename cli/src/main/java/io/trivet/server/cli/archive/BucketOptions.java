@@ -80,18 +80,28 @@ final class BucketOptions {
         if (text.isEmpty()) {
             throw refused("is empty; give s3://BUCKET/PREFIX or a directory");
         } else if (scheme.matches("https?|gs")) {
-            throw refused("begins with " + scheme + "://; write s3://BUCKET/PREFIX, and give the server with --s3-endpoint");
+            throw refused(
+                    "begins with " + scheme + "://; write s3://BUCKET/PREFIX, and give the server with --s3-endpoint");
         } else if (!scheme.equals("file") && (!scheme.isEmpty() || text.matches("(?is)s3//.*|.*://.*"))) {
             throw refused("is neither s3://BUCKET/PREFIX nor a directory; begin a directory of such a name with ./");
-        } else if (endpoint != null || region != null || authorities != null || isPathStyle != null || usesInstanceRole) {
+        } else if (endpoint != null
+                || region != null
+                || authorities != null
+                || isPathStyle != null
+                || usesInstanceRole) {
             throw refused("is a directory, but there are options for S3; a bucket begins with s3://");
         } else if (text.startsWith("~")) {
             throw refused("begins with ~, which no shell has expanded; give the whole path");
         }
         try {
-            return scheme.isEmpty() ? Decoding.path(text) : Path.of(URI.create("file:" + form.group(2).replace(" ", "%20")));
+            return scheme.isEmpty()
+                    ? Decoding.path(text)
+                    : Path.of(URI.create("file:" + form.group(2).replace(" ", "%20")));
         } catch (IllegalArgumentException | TypeConversionException e) {
-            throw refused(scheme.isEmpty() ? "is not a valid path: " + e.getMessage() : "is not like file:///DIRECTORY; give the path alone");
+            throw refused(
+                    scheme.isEmpty()
+                            ? "is not a valid path: " + e.getMessage()
+                            : "is not like file:///DIRECTORY; give the path alone");
         }
     }
 

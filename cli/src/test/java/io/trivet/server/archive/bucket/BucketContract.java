@@ -1,0 +1,144 @@
+package io.trivet.server.archive.bucket;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.archive.bucket.BucketException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What every {@link Bucket} does. */
+abstract class BucketContract {
+    @TempDir
+    Path folder;
+
+    Bucket bucket;
+
+    /** Empty at first. */
+    abstract Bucket open(String name) throws IOException;
+
+    @BeforeEach
+    void openBucket() throws IOException {
+        bucket = open("archive");
+    }
+
+    @AfterEach
+    void closeBucket() {
+        bucket.close();
+    }
+
+    @Test
+    void when_anObjectIsPut_then_itIsReadAndListed_andPuttingMayBeRepeated() throws IOException {
+        for (int size : new int[] {0, 1, (11 << 20) + 1}) {
+            String name = size + "/base/1.2-r3 ä+%.age";
+            put(name, size);
+            put(name, size);
+            try (InputStream in = bucket.get(name)) {
+                assertArrayEquals(bytes(size), in.readAllBytes());
+            }
+            List<String> listed = new ArrayList<>();
+            bucket.list(size + "/", (found, bytes) -> listed.add(found + " " + bytes));
+            assertEquals(List.of(name + " " + size), listed);
+        }
+    }
+
+    @Test
+    void when_objectsAreListed_then_theyAreInOrder_andOnlyThoseOfThePrefix() throws IOException {
+        for (String name : List.of("b/2", "a/log/2/x", "a/log/10/x", "a/base/x", "ab/x", "B")) {
+            put(name, 1);
+        }
+        try (Bucket neighbour = open("archive-2")) {
+            neighbour.put("a/foreign", file(1));
+        }
+        assertEquals(List.of("B", "a/base/x", "a/log/10/x", "a/log/2/x", "ab/x", "b/2"), names(bucket, ""));
+        assertEquals(List.of("a/base/x", "a/log/10/x", "a/log/2/x"), names(bucket, "a/"));
+        assertEquals(List.of(), names(bucket, "none/"));
+    }
+
+    @Test
+    void when_aListingDeletes_then_itReceivesEverything() throws IOException {
+        for (String name : List.of("log/1/a", "log/1/b", "log/2/a")) {
+            put(name, 1);
+        }
+        bucket.list("", (name, bytes) -> bucket.delete(name));
+        assertEquals(List.of(), names(bucket, ""));
+    }
+
+    @Test
+    void when_aListingFails_then_itsFailurePasses() throws IOException {
+        put("a/b", 1);
+        IOException failure = new IOException("of the caller");
+        Bucket.Listing failing = (name, bytes) -> {
+            throw failure;
+        };
+        assertSame(failure, assertThrows(IOException.class, () -> bucket.list("", failing)));
+    }
+
+    @Test
+    void when_anObjectIsMissing_then_onlyReadingFails() throws IOException {
+        assertFails(Kind.MISSING, bucket + "/a/b is missing", () -> bucket.get("a/b"));
+        bucket.delete("a/b");
+        bucket.deleteAbandoned("");
+    }
+
+    @Test
+    void when_theSourceIsMissing_then_theMessageNamesIt() {
+        assertFails(
+                Kind.UNAVAILABLE,
+                "cannot read " + folder.resolve("gone"),
+                () -> bucket.put("a", folder.resolve("gone")));
+    }
+
+    @Test
+    void when_aPutIsInterrupted_then_thereIsNoObject_andTheInterruptStays() throws IOException {
+        Path file = file(10);
+        Thread.currentThread().interrupt();
+        try {
+            assertFails(Kind.UNAVAILABLE, "interrupted", () -> bucket.put("a/b", file));
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+        assertEquals(List.of(), names(bucket, ""));
+    }
+
+    void put(String name, int size) throws IOException {
+        bucket.put(name, file(size));
+    }
+
+    Path file(int size) throws IOException {
+        return Files.write(folder.resolve("source"), bytes(size));
+    }
+
+    static byte[] bytes(int size) {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        return bytes;
+    }
+
+    static List<String> names(Bucket bucket, String prefix) throws IOException {
+        List<String> names = new ArrayList<>();
+        bucket.list(prefix, (name, bytes) -> names.add(name));
+        return names;
+    }
+
+    /** @return the message */
+    static String assertFails(Kind kind, String cause, Executable call) {
+        BucketException failure = assertThrows(BucketException.class, call);
+        assertTrue(failure.getMessage().contains(cause), failure::getMessage);
+        assertEquals(kind, failure.kind(), failure::getMessage);
+        return failure.getMessage();
+    }
+}

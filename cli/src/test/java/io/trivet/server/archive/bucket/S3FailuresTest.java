@@ -1,0 +1,172 @@
+package io.trivet.server.archive.bucket;
+
+import static io.trivet.server.archive.bucket.BucketContract.assertFails;
+import static io.trivet.server.archive.bucket.BucketContract.names;
+import static io.trivet.server.archive.bucket.MockS3.error;
+import static io.trivet.server.archive.bucket.MockS3.respond;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.trivet.server.archive.bucket.BucketException.Kind;
+import io.trivet.server.tls.CertificateAuthority;
+import io.trivet.server.tls.KeyMaterial;
+import io.trivet.testing.FreePorts;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("gate")
+class S3FailuresTest extends MockedS3 {
+    @ParameterizedTest
+    @CsvSource({
+        "403, InvalidAccessKeyId, REFUSED, does not know the access key ID of the environment",
+        "403, SignatureDoesNotMatch, REFUSED, the secret access key of the environment is wrong",
+        "400, ExpiredToken, REFUSED, have expired",
+        "400, InvalidToken, REFUSED, the session token",
+        "404, NoSuchBucket, REFUSED, has no bucket bucket",
+        "400, AuthorizationHeaderMalformed, REFUSED, check --s3-region",
+        "403, RequestTimeTooSkewed, REFUSED, the clocks",
+        "403, AccessDenied, REFUSED, this needs s3:PutObject",
+        "400, SomethingNew, REFUSED, SomethingNew: about *** and ***",
+        "400, BadDigest, UNAVAILABLE, BadDigest",
+        "403, QuotaExceeded, UNAVAILABLE, QuotaExceeded",
+        "500, InternalError, UNAVAILABLE, InternalError"
+    })
+    void when_theServerRefuses_then_theMessageNamesTheCause_andNoSecret(
+            int status, String code, Kind kind, String cause) throws IOException {
+        server.handle(exchange -> respond(exchange, status, error(code, "about " + TOKEN + "\nand " + SECRET)));
+        try (Bucket bucket = open()) {
+            String message = assertFails(kind, cause, () -> bucket.put("a", file(1)));
+            assertFalse(message.contains(SECRET) || message.contains(TOKEN), message);
+            assertEquals(0, message.indexOf("cannot write s3://bucket/p/a: "), message);
+        }
+    }
+
+    @Test
+    void when_theBucketIsWriteOnce_then_onlyDeletesAreRefused() throws IOException {
+        server.handle(exchange -> {
+            if (exchange.getRequestMethod().equals("DELETE")) {
+                respond(exchange, 403, error("AccessDenied", "protected"));
+            } else {
+                MockS3.stored(exchange);
+            }
+        });
+        try (Bucket bucket = open()) {
+            assertFails(Kind.REFUSED, "write-once", () -> bucket.delete("a"));
+            bucket.put("b", file(1));
+        }
+    }
+
+    @Test
+    void when_theServerRedirects_then_noOtherIsContacted() throws IOException {
+        try (MockS3 other = new MockS3();
+                Bucket bucket = open()) {
+            for (int status : new int[] {301, 302, 307}) {
+                server.handle(exchange -> {
+                    exchange.getResponseHeaders().set("Location", other.url() + "/bucket");
+                    respond(exchange, status, "");
+                });
+                assertFails(Kind.REFUSED, "redirects", () -> names(bucket, ""));
+            }
+            server.handle(exchange -> {
+                exchange.getResponseHeaders().set("x-amz-bucket-region", "eu-west-3");
+                respond(exchange, 301, error("PermanentRedirect", other.url()));
+            });
+            assertFails(Kind.REFUSED, "give --s3-region eu-west-3", () -> bucket.get("a"));
+            assertEquals(List.of(), other.requests);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, <html><body>Welcome</body></html>",
+        "200, <!DOCTYPE html><p>Welcome<br>",
+        "200, {}",
+        "200, ''",
+        "404, <html>Not found</html>",
+        "401, Log in"
+    })
+    void when_itIsAWebServer_then_itIsNeitherAnEmptyBucketNorStoresAnything(int status, String page)
+            throws IOException {
+        server.handle(exchange -> respond(exchange, status, page));
+        try (Bucket bucket = open()) {
+            assertFails(Kind.REFUSED, "is not an S3 server", () -> names(bucket, ""));
+            assertFails(Kind.REFUSED, "is not an S3 server", () -> bucket.put("a", file(1)));
+        }
+    }
+
+    @Test
+    void when_aListingIsTruncated_andCannotBeContinued_then_itFails() throws IOException {
+        server.handle(exchange -> respond(exchange, 200, MockS3.EMPTY_LIST.replace("false", "true")));
+        assertListFails(Kind.REFUSED, "is not an S3 server");
+    }
+
+    @Test
+    void when_nothingListens_then_itIsUnavailable() throws IOException {
+        environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:" + FreePorts.one());
+        assertListFails(Kind.UNAVAILABLE, "cannot be reached");
+    }
+
+    @Test
+    void when_theServerHasNoTls_then_theMessageSaysSo() throws IOException {
+        try (ServerSocket plain = new ServerSocket(0, 9, InetAddress.getByName("127.0.0.1"))) {
+            new Thread(() -> rejectAll(plain)).start();
+            environment.put("AWS_ENDPOINT_URL", "127.0.0.1:" + plain.getLocalPort());
+            assertListFails(Kind.REFUSED, "begin the endpoint with http://");
+        }
+    }
+
+    private static void rejectAll(ServerSocket plain) {
+        while (!plain.isClosed()) {
+            try (Socket socket = plain.accept()) {
+                socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // the client has gone, or the test has ended
+            }
+        }
+    }
+
+    @Test
+    void when_theServerHasItsOwnCa_then_itIsTrustedOnlyWithThat_andItsName() throws Exception {
+        CertificateAuthority authority = CertificateAuthority.create("test", Duration.ofDays(1));
+        Path ca = folder.resolve("ca.pem");
+        authority.own().write(ca, folder.resolve("ca.key"));
+        try (MockS3 right = withTls(authority, "127.0.0.1");
+                MockS3 wrong = withTls(authority, "other.example")) {
+            environment.put("AWS_ENDPOINT_URL", right.url());
+            assertListFails(Kind.REFUSED, "give that CA with --s3-ca");
+            right.handle(MockS3::stored);
+            S3Options options = new S3Options(null, null, ca, null, false, environment);
+            try (Bucket bucket = S3Bucket.open(S3Location.parse("bucket"), options)) {
+                bucket.put("a", file(1 << 20));
+            }
+            environment.put("AWS_CA_BUNDLE", ca.toString());
+            environment.put("AWS_ENDPOINT_URL", wrong.url());
+            assertListFails(Kind.REFUSED, "No subject alternative");
+        }
+    }
+
+    private MockS3 withTls(CertificateAuthority authority, String host) throws Exception {
+        Path certificate = folder.resolve(host + ".pem");
+        Path key = folder.resolve(host + ".key");
+        authority.issue(host, List.of(host), Duration.ofDays(1)).write(certificate, key);
+        return MockS3.withTls(KeyMaterial.read(certificate, key, null).context());
+    }
+
+    private void assertListFails(Kind kind, String cause) throws IOException {
+        try (Bucket bucket = open()) {
+            assertFails(kind, cause, () -> names(bucket, ""));
+        }
+    }
+}
