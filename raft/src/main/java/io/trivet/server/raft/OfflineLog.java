@@ -8,22 +8,19 @@ import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.EntryCodec;
+import io.trivet.statemachine.EntryBatcher;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies the last snapshot and the log of a node whose Raft does not run. */
 public final class OfflineLog {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineLog.class);
-    private static final int MAX_BATCH_ENTRIES = 512;
-    private static final int MAX_BATCH_BYTES = 8 << 20;
 
     private OfflineLog() {}
 
@@ -119,22 +116,16 @@ public final class OfflineLog {
     }
 
     private static void apply(RecordSource log, long first, long last, Store store) throws IOException {
-        List<Entry> batch = new ArrayList<>();
-        int bytes = 0;
+        EntryBatcher batcher = new EntryBatcher(batch -> store.apply(batch, place -> false));
         for (long index = first; index <= last; index++) {
             RaftEntry entry = EntryCodec.decode(log.read(index));
             if (entry == null) {
                 throw new IOException("the raft log is damaged at index " + index);
             }
             if (entry.proposal() != null) {
-                batch.add(new Entry(index, entry.id().term(), entry.proposal()));
-                bytes += entry.proposal().remaining();
-            }
-            if (batch.size() >= MAX_BATCH_ENTRIES || bytes >= MAX_BATCH_BYTES || index == last) {
-                store.apply(batch, place -> false);
-                batch.clear();
-                bytes = 0;
+                batcher.add(new Entry(index, entry.id().term(), entry.proposal()));
             }
         }
+        batcher.flush();
     }
 }
