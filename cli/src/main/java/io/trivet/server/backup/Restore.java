@@ -72,7 +72,7 @@ public final class Restore {
             @Nullable Path movedAside,
             List<String> warnings) {}
 
-    private static final long DEFAULT_BUMP = 1_000_000;
+    public static final long DEFAULT_BUMP = 1_000_000;
 
     private final NodeConfig config;
     private final Path root;

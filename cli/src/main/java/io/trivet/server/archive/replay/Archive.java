@@ -1,0 +1,150 @@
+package io.trivet.server.archive.replay;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.age.AgeException;
+import io.trivet.server.archive.age.Identities;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
+import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.statemachine.command.NewerFormatException;
+import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Reads and decrypts objects. It tells an unusable object from a failure of the bucket or of the local disk. Thread-safe. */
+public final class Archive {
+    /** The pauses before an object is read again, after a failure that may pass. */
+    private static final List<Duration> PAUSES =
+            List.of(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(5));
+
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private interface Reader<T> {
+        T read(InputStream decrypted) throws IOException;
+    }
+
+    private final Bucket bucket;
+    private final Identities identities;
+
+    public Archive(Bucket bucket, Identities identities) {
+        this.bucket = bucket;
+        this.identities = identities;
+    }
+
+    Bucket bucket() {
+        return bucket;
+    }
+
+    static void list(Bucket bucket, String prefix, Bucket.Listing listing) throws ArchiveException {
+        try {
+            bucket.list(prefix, listing);
+        } catch (BucketException e) {
+            throw new ArchiveException(e);
+        } catch (IOException e) {
+            throw new ArchiveException(ExitCode.STORAGE, "cannot list " + bucket + ": " + Disk.reason(e), e);
+        }
+    }
+
+    Segment segment(ObjectName name) throws DamageException, ArchiveException {
+        try {
+            Segment segment = read(name, decrypted -> Segment.read(name, decrypted));
+            segment.entries().forEach(entry -> ProposalCodec.wallMillis(entry.data())); // fails for a newer entry
+            return segment;
+        } catch (NewerFormatException e) {
+            throw DamageException.newer(name, e);
+        } catch (StoreException e) {
+            throw DamageException.corrupt(name, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Decrypts an object into a file, which it replaces. */
+    void download(ObjectName name, Path file, LongConsumer progress) throws DamageException, ArchiveException {
+        try {
+            read(name, decrypted -> copy(decrypted, file, progress));
+        } catch (UncheckedIOException e) {
+            throw WorkDirectory.failure(Disk.parent(file), e);
+        }
+    }
+
+    /** @throws UncheckedIOException when the file fails, and not the stream */
+    private static long copy(InputStream in, Path file, LongConsumer progress) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long bytes = 0;
+        boolean isReading = false;
+        try (OutputStream out = Files.newOutputStream(file)) {
+            while (true) {
+                isReading = true;
+                int count = in.readNBytes(buffer, 0, buffer.length);
+                isReading = false;
+                if (count == 0) {
+                    return bytes;
+                }
+                out.write(buffer, 0, count);
+                bytes += count;
+                progress.accept(bytes);
+            }
+        } catch (IOException e) {
+            if (isReading) {
+                throw e;
+            }
+            throw new UncheckedIOException(Disk.reason(e), e);
+        }
+    }
+
+    @CanIgnoreReturnValue
+    private <T> T read(ObjectName name, Reader<T> reader) throws DamageException, ArchiveException {
+        if (name.isEncrypted() && identities.isEmpty()) {
+            throw new DamageException(
+                    Kind.LOCKED, name + " is encrypted; name the file with its private key in --identity");
+        }
+        for (int failures = 0; ; failures++) {
+            try (InputStream stored = bucket.get(name.toString());
+                    InputStream decrypted = name.isEncrypted() ? identities.decrypt(stored) : stored) {
+                return reader.read(decrypted);
+            } catch (AgeException e) {
+                throw e.isWrongKey()
+                        ? new DamageException(
+                                Kind.LOCKED,
+                                name + " is encrypted for another key; add the file with that key as --identity",
+                                e)
+                        : new DamageException(Kind.CORRUPT, name + " " + e.getMessage(), e);
+            } catch (BucketException e) {
+                if (e.kind() == BucketException.Kind.MISSING) {
+                    throw new DamageException(Kind.MISSING, name + " is missing", e);
+                } else if (e.kind() == BucketException.Kind.REFUSED || failures == PAUSES.size()) {
+                    throw new ArchiveException(e);
+                }
+                pause(PAUSES.get(failures));
+            } catch (IOException e) {
+                throw new ArchiveException(
+                        ExitCode.STORAGE, "cannot read " + name + " in " + bucket + ": " + Disk.reason(e), e);
+            }
+        }
+    }
+
+    private static void pause(Duration pause) throws ArchiveException {
+        try {
+            Thread.sleep(pause.toMillis());
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    static ArchiveException interrupted(InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return new ArchiveException(ExitCode.INTERNAL, "interrupted", e);
+    }
+}

@@ -1,0 +1,168 @@
+package io.trivet.server.archive.replay;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.Timeline.Range;
+import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.failure.ExitCode;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** One listing of an archive. Its memory grows with bases, gaps and days, not with segments. One thread. */
+public final class Catalog {
+    /** A directory of segments, which have the entries after one index and up to another. */
+    record Day(String prefix, long after, long last) {
+        Day join(Day other) {
+            return new Day(prefix, Math.min(after, other.after), Math.max(last, other.last));
+        }
+    }
+
+    /** What a URL that points into an archive takes from the front of the names. */
+    private static final List<String> INNER = List.of("c/", "c/i-1/", "c/i-1/base/", "c/i-1/log/");
+
+    private static final int MAX_HINTS = 5;
+
+    private final String url;
+    private final Map<TimelineId, Timeline> timelines = new HashMap<>();
+    private final Map<TimelineId, Map<String, Day>> days = new HashMap<>();
+    private final Map<String, Long> highestRevisions = new HashMap<>();
+
+    /** The URLs of the archives that foreign objects belong to. */
+    private final Set<String> elsewhere = new TreeSet<>();
+
+    private Catalog(String url) {
+        this.url = url.replaceFirst("/+$", "");
+    }
+
+    /** @throws ArchiveException also if there is no archive at the URL */
+    public static Catalog read(Bucket bucket) throws ArchiveException {
+        Catalog catalog = new Catalog(bucket.toString());
+        Archive.list(bucket, "", catalog::add);
+        if (catalog.timelines.isEmpty()) {
+            throw catalog.elsewhere.isEmpty()
+                    ? new ArchiveException(
+                            ExitCode.BACKUP,
+                            "there is no archive at " + bucket + "; use the URL of archive run, and check that it runs")
+                    : new ArchiveException(
+                            ExitCode.CONFIGURATION,
+                            bucket + " is not the root of an archive; use " + String.join(" or ", catalog.elsewhere));
+        }
+        return catalog;
+    }
+
+    private void add(String text, long bytes) {
+        ObjectName name = ObjectName.parse(text);
+        if (name == null) {
+            if (timelines.isEmpty() && elsewhere.size() < MAX_HINTS) {
+                findRoot(text);
+            }
+            return;
+        }
+        timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, bytes);
+        highestRevisions.merge(name.timeline().cluster(), name.end().revision(), Math::max);
+        if (!name.isBase()) {
+            Day day = new Day(
+                    text.substring(0, text.lastIndexOf('/') + 1),
+                    name.after(),
+                    name.end().index());
+            days.computeIfAbsent(name.timeline(), id -> new HashMap<>()).merge(day.prefix(), day, Day::join);
+        }
+    }
+
+    private void findRoot(String foreign) {
+        for (int slash = foreign.indexOf('/'); slash >= 0; slash = foreign.indexOf('/', slash + 1)) {
+            if (ObjectName.parse(foreign.substring(slash + 1)) != null) {
+                elsewhere.add(url + "/" + foreign.substring(0, slash));
+            }
+        }
+        for (String lost : INNER) {
+            if (ObjectName.parse(lost + foreign) != null) {
+                long levels = lost.chars().filter(letter -> letter == '/').count();
+                String root = url.replaceFirst("(^|/)[^/]+(/[^/]+){" + (levels - 1) + "}$", "");
+                elsewhere.add(root.isEmpty() || root.equals(url) ? url + "/..".repeat((int) levels) : root);
+            }
+        }
+    }
+
+    /** At least one. The one that ends last is the last. */
+    public List<Timeline> timelines() {
+        return timelines.values().stream()
+                .sorted(Comparator.comparing((Timeline timeline) -> Points.time(Objects.requireNonNull(timeline.end())))
+                        .thenComparing(timeline -> timeline.id().toString()))
+                .toList();
+    }
+
+    /**
+     * The timelines that {@code --timeline} leaves.
+     *
+     * @param wanted an ID, or a part of exactly one; null for all
+     */
+    public List<Timeline> timelines(@Nullable String wanted) throws ArchiveException {
+        List<Timeline> all = timelines();
+        if (wanted == null) {
+            return all;
+        }
+        String part = wanted.strip().replaceFirst("/$", "");
+        List<Timeline> found = all.stream()
+                .filter(timeline -> timeline.id().toString().equals(part))
+                .toList();
+        if (found.isEmpty()) {
+            found = all.stream()
+                    .filter(timeline ->
+                            timeline.id().toString().toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT)))
+                    .toList();
+        }
+        if (found.isEmpty()) {
+            throw choice("no timeline is called '" + wanted + "'", all);
+        }
+        return List.of(only(found, "match '" + wanted + "'"));
+    }
+
+    /** @param what completes "2 timelines" */
+    @CanIgnoreReturnValue
+    static Timeline only(List<Timeline> candidates, String what) throws ArchiveException {
+        if (candidates.size() > 1) {
+            throw choice(candidates.size() + " timelines " + what, candidates);
+        }
+        return candidates.get(0);
+    }
+
+    private static ArchiveException choice(String problem, List<Timeline> candidates) {
+        StringBuilder message = new StringBuilder(problem + "; choose one:");
+        for (Timeline timeline : candidates) {
+            List<Range> ranges = timeline.ranges();
+            message.append("\n  --timeline ").append(timeline.id()).append("  ");
+            message.append(
+                    ranges.isEmpty()
+                            ? "has no base"
+                            : Points.text(ranges.get(0).start()) + " to "
+                                    + Points.text(Points.end(ranges.get(ranges.size() - 1))));
+        }
+        return new ArchiveException(ExitCode.CONFIGURATION, message.toString());
+    }
+
+    /** The option that selects a timeline, with a blank before it. Empty if the archive has no other. */
+    String option(Timeline timeline) {
+        return timelines.size() > 1 ? " --timeline " + timeline.id() : "";
+    }
+
+    Collection<Day> days(TimelineId timeline) {
+        return days.getOrDefault(timeline, Map.of()).values();
+    }
+
+    /** No archived revision of a cluster is higher, in any of its timelines. */
+    long highestRevision(String cluster) {
+        return highestRevisions.getOrDefault(cluster, 0L);
+    }
+}

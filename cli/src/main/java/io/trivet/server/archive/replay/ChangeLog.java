@@ -1,0 +1,236 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.Timeline.Range;
+import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.Replay.Link;
+import io.trivet.server.failure.ExitCode;
+import io.trivet.statemachine.ChangeListener;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.ProposalCodec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of keys between two times, from a replay. One thread, once. */
+public final class ChangeLog {
+    /** Receives the changes in their order. Must not throw. */
+    public interface Output {
+        /** @param time the clock of the leader that proposed it */
+        void changed(Instant time, KeyChange change);
+
+        /** Shows what it has received. Returns false if no more is wanted. */
+        boolean flush();
+    }
+
+    private final Session session;
+    private final Instant from;
+    private final Instant to;
+    private final Output output;
+
+    private boolean hasBegun;
+    private boolean hasEnded;
+    private boolean hasNotedMigration;
+    private int gaps;
+
+    /**
+     * Clocks jump, so the window is a stretch of the log. It begins with the first entry at or after one time, and ends before the first
+     * after the other.
+     *
+     * @param to null for the end of the archive
+     */
+    public ChangeLog(Session session, Instant from, @Nullable Instant to, Output output) {
+        this.session = session;
+        this.from = from;
+        this.to = to == null ? Instant.MAX : to;
+        this.output = output;
+    }
+
+    /**
+     * @param wanted as for {@link Catalog#timelines(String)}
+     * @return the option that selects the timeline, with a blank before it; empty if the archive has no other
+     * @throws ArchiveException also at the end, if the window has a gap
+     */
+    public String run(@Nullable String wanted) throws ArchiveException {
+        Catalog catalog = Catalog.read(session.archive().bucket());
+        List<Timeline> timelines = catalog.timelines(wanted);
+        List<Timeline> having = timelines.stream().filter(this::overlaps).toList();
+        if (having.isEmpty()) {
+            throw Nearest.outside(catalog, new Goal.At(from), timelines)
+                    .refusal(
+                            "the archive has nothing from " + Points.text(from)
+                                    + (to.equals(Instant.MAX) ? " on" : " to " + Points.text(to)),
+                            null);
+        }
+        Timeline timeline = Catalog.only(having, "have changes in that time");
+        Point start = timeline.ranges().get(0).start();
+        if (from.isBefore(Points.time(start))) {
+            session.notes().accept("the archive begins at " + Points.text(start) + ", and so do these changes");
+        }
+        for (Range range : timeline.ranges()) {
+            if (!hasEnded && overlaps(range.start(), Points.end(range))) {
+                read(catalog, range);
+            }
+            Gap gap = Gap.after(range, timeline);
+            if (gap == null && !hasEnded && !to.equals(Instant.MAX) && to.isAfter(Points.time(Points.end(range)))) {
+                session.notes()
+                        .accept("the archive ends at " + Points.text(Points.end(range)) + ", and so do these changes");
+            } else if (gap != null
+                    && !hasEnded
+                    && overlaps(gap.from(), gap.to())
+                    && to.isAfter(Points.time(gap.from()))) {
+                noteGap(gap.toString());
+            }
+        }
+        if (gaps > 0) {
+            throw new ArchiveException(
+                    ExitCode.BACKUP, "the list is incomplete: it has " + (gaps == 1 ? "a gap" : gaps + " gaps"));
+        }
+        return catalog.option(timeline);
+    }
+
+    private boolean overlaps(Timeline timeline) {
+        List<Range> ranges = timeline.ranges();
+        if (ranges.isEmpty()) {
+            return false;
+        }
+        Point start = ranges.get(0).start();
+        return overlaps(start, Points.notBefore(Objects.requireNonNull(timeline.end()), Points.time(start)));
+    }
+
+    private boolean overlaps(Point start, Point end) {
+        return !Points.time(start).isAfter(to) && !Points.time(end).isBefore(from);
+    }
+
+    private void noteGap(String why) {
+        gaps++;
+        session.notes().accept("GAP, changes are missing here: " + why);
+    }
+
+    /** After an unusable object, it goes on at the next base. */
+    private void read(Catalog catalog, Range range) throws ArchiveException {
+        List<ObjectName> earlier = range.bases().stream()
+                .filter(base -> Points.time(base.end()).isBefore(from))
+                .toList();
+        List<ObjectName> bases = earlier.isEmpty() ? range.bases().subList(0, 1) : earlier;
+        while (!bases.isEmpty()) {
+            long passed = bases.get(bases.size() - 1).after();
+            try (Replay replay = Replay.open(session, catalog, range, bases)) {
+                try {
+                    follow(replay);
+                    return;
+                } catch (DamageException e) {
+                    if (e.kind() != Kind.CONFLICT && !to.isAfter(Points.time(replay.reached()))) {
+                        hasEnded = true;
+                        return;
+                    }
+                    passed = Math.max(passed, replay.reached().index());
+                    throw e;
+                }
+            } catch (DamageException e) {
+                if (e.kind() == Kind.LOCKED) {
+                    throw new ArchiveException(e.exitCode(), e.text(), e);
+                }
+                long last = passed;
+                bases = range.bases().stream()
+                        .filter(base ->
+                                base.after() > last && !Points.time(base.end()).isAfter(to))
+                        .limit(1)
+                        .toList();
+                noteGap(e.text()
+                        + (bases.isEmpty()
+                                ? ""
+                                : "; the list goes on at "
+                                        + Points.text(bases.get(0).end())));
+            }
+        }
+    }
+
+    private void follow(Replay replay) throws DamageException, ArchiveException {
+        Listener listener = new Listener(replay.replica().store());
+        replay.replica().store().listen(listener);
+        while (!hasEnded) {
+            Link link = replay.next();
+            if (link == null) {
+                return;
+            }
+            List<Entry> due = link.entries().stream()
+                    .takeWhile(entry -> !time(entry).isAfter(to))
+                    .toList();
+            int early = hasBegun
+                    ? 0
+                    : (int) due.stream()
+                            .takeWhile(entry -> time(entry).isBefore(from))
+                            .count();
+            replay.replica().apply(link.segment(), due.subList(0, early));
+            hasBegun |= early < due.size();
+            if (hasBegun) {
+                replay.replica().apply(link.segment(), due.subList(early, due.size()), listener::hear);
+            }
+            hasEnded |= due.size() < link.entries().size();
+        }
+    }
+
+    private static Instant time(Entry entry) {
+        return Instant.ofEpochMilli(ProposalCodec.wallMillis(entry.data()));
+    }
+
+    /** Receives the changes as they are applied, so no later compaction takes them away. */
+    private final class Listener implements ChangeListener {
+        private final Store store;
+        private List<Entry> batch = List.of();
+
+        /** The entry of the batch that has made the last change, and the revision after it. */
+        private int place;
+
+        private long revision;
+
+        Listener(Store store) {
+            this.store = store;
+        }
+
+        void hear(List<Entry> entries, Runnable apply) {
+            if (!hasEnded) {
+                batch = entries;
+                place = -1;
+                revision = -1;
+                apply.run();
+                batch = List.of();
+                hasEnded = !output.flush();
+            }
+        }
+
+        @Override
+        public boolean isAwaiting() {
+            return !batch.isEmpty();
+        }
+
+        @Override
+        public void changed(List<KeyChange> changes) {
+            for (KeyChange change : changes) {
+                while (revision < change.revision()) {
+                    revision = store.revisionUpTo(batch.get(++place).index());
+                }
+                output.changed(time(batch.get(place)), change);
+            }
+        }
+
+        @Override
+        public void replaced() {}
+
+        @Override
+        public void rewritten(long at) {
+            if (isAwaiting() && !hasNotedMigration) {
+                hasNotedMigration = true;
+                session.notes()
+                        .accept("migrate has copied or removed keys at revision " + at + "; those are not listed");
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.archive.Point;
+import java.time.Instant;
+
+/** The point to extract. Its {@code toString} names it for the operator. */
+public sealed interface Goal {
+    /** Where it lies, on a scale of its own. */
+    long position();
+
+    /** Where a point lies on that scale. */
+    long positionOf(Point point);
+
+    /** The state before the first entry that a leader proposed after a time. */
+    record At(Instant time) implements Goal {
+        @Override
+        public long position() {
+            return time.toEpochMilli();
+        }
+
+        @Override
+        public long positionOf(Point point) {
+            return Points.time(point).toEpochMilli();
+        }
+
+        @Override
+        public String toString() {
+            return Points.text(time);
+        }
+    }
+
+    /**
+     * The last state with a revision, which is the moment before the next change. Leases, tokens and users change without a revision, so
+     * many states may have it.
+     */
+    record Revision(long revision) implements Goal {
+        @Override
+        public long position() {
+            return revision;
+        }
+
+        @Override
+        public long positionOf(Point point) {
+            return point.revision();
+        }
+
+        @Override
+        public String toString() {
+            return "revision " + revision;
+        }
+    }
+
+    /** The end of the timeline. */
+    record Latest() implements Goal {
+        @Override
+        public long position() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long positionOf(Point point) {
+            return Points.time(point).toEpochMilli();
+        }
+
+        @Override
+        public String toString() {
+            return "the latest point";
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.Timeline.Range;
+import io.trivet.server.failure.ExitCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The restorable points on both sides of one that is not restorable. */
+final class Nearest {
+    private record Candidate(Timeline timeline, Point point) {}
+
+    private final Catalog catalog;
+    private final Comparator<Candidate> order;
+    private final List<Candidate> before = new ArrayList<>();
+    private final List<Candidate> after = new ArrayList<>();
+
+    Nearest(Catalog catalog, Goal goal) {
+        this.catalog = catalog;
+        this.order = Comparator.comparingLong((Candidate candidate) -> goal.positionOf(candidate.point()))
+                .thenComparing(candidate -> Points.time(candidate.point()));
+    }
+
+    /** For a goal that lies in no range of these timelines. */
+    static Nearest outside(Catalog catalog, Goal goal, List<Timeline> timelines) {
+        Nearest nearest = new Nearest(catalog, goal);
+        for (Timeline timeline : timelines) {
+            for (Range range : timeline.ranges()) {
+                if (goal.positionOf(range.start()) > goal.position()) {
+                    nearest.after(timeline, range.start());
+                } else {
+                    nearest.before(timeline, Points.end(range));
+                }
+            }
+        }
+        return nearest;
+    }
+
+    void before(Timeline timeline, Point point) {
+        before.add(new Candidate(timeline, point));
+    }
+
+    void after(Timeline timeline, Point point) {
+        after.add(new Candidate(timeline, point));
+    }
+
+    /** Adds the points to a message, as options of {@code extract}. */
+    ArchiveException refusal(String problem, @Nullable Throwable cause) {
+        String points = before.isEmpty() && after.isEmpty()
+                ? "\nno other point can be restored"
+                : "\nthe nearest points that can be restored:"
+                        + line("before:", before.stream().max(order))
+                        + line("after: ", after.stream().min(order));
+        return new ArchiveException(ExitCode.BACKUP, problem + points, cause);
+    }
+
+    private String line(String side, Optional<Candidate> nearest) {
+        return "\n  " + side + " "
+                + nearest.map(one ->
+                                "--at " + Points.text(one.point()).replace(" (", catalog.option(one.timeline()) + " ("))
+                        .orElse("none");
+    }
+}

@@ -1,0 +1,229 @@
+package io.trivet.server.archive.replay;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.backup.Progress;
+import io.trivet.statemachine.EntryBatcher;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.StoreView;
+import io.trivet.statemachine.checkpoint.BackupFile;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.checkpoint.KnownDigests;
+import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.NewerFormatException;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.OsError;
+import io.trivet.statemachine.storage.GarbageCollector.Urgency;
+import io.trivet.statemachine.storage.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The store of a base, in a directory of its own, which applies entries as a node did. One thread. */
+final class Replica implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+    private static final StoreOptions OPTIONS = new StoreOptions(64 << 20, 16 << 20, 1 << 20, 32 << 20, 512);
+
+    /** In the message of a backup or manifest with a newer format, which has no exception of its own. */
+    private static final String NEWER = "this build reads up to";
+
+    private final ObjectName base;
+    private final Path directory;
+    private final Store store;
+
+    /** Of the base's files, most of which the result still has. */
+    private final KnownDigests digests;
+
+    private Replica(ObjectName base, Path directory, Store store, KnownDigests digests) {
+        this.base = base;
+        this.directory = directory;
+        this.store = store;
+        this.digests = digests;
+    }
+
+    /** Downloads a base, verifies its digests, and requires it to be what its name says. */
+    static Replica open(Archive archive, ObjectName base, WorkDirectory work, Progress progress)
+            throws DamageException, ArchiveException {
+        Path directory = work.newPath();
+        Path file = directory.resolve("base");
+        Replica replica = null;
+        boolean isOpen = false;
+        try {
+            Files.createDirectory(directory);
+            archive.download(base, file, progress.begin("downloaded"));
+            Path live = directory.resolve("store");
+            CheckpointManifest manifest =
+                    BackupFile.extract(file, live, progress.begin("extracted")).manifest();
+            Files.delete(file);
+            KnownDigests digests = new KnownDigests();
+            digests.learn(live, manifest);
+            replica = new Replica(base, directory, Store.open(live, manifest.clusterId(), OPTIONS), digests);
+            if (!replica.stamp().equals(base.end().stamp())
+                    || !replica.fits(base.end())
+                    || !manifest.clusterId().equals(base.timeline().cluster())) {
+                throw DamageException.corrupt(base, "it is not the backup that its name describes", null);
+            }
+            isOpen = true;
+            return replica;
+        } catch (IOException e) {
+            throw WorkDirectory.failure(directory, e);
+        } catch (StoreException e) {
+            throw damage(base, directory, e);
+        } finally {
+            if (!isOpen) {
+                discard(replica == null ? null : replica.store, directory);
+            }
+        }
+    }
+
+    /** Blames an object for a failure of the store, unless the machine has failed. */
+    private static DamageException damage(ObjectName object, Path directory, StoreException e) throws ArchiveException {
+        String message = String.valueOf(e.getMessage());
+        if (e instanceof NewerFormatException || message.contains(NEWER)) {
+            return DamageException.newer(object, e);
+        } else if (Stream.of(OsError.FULL, OsError.SHORTAGE, OsError.CORRUPT).anyMatch(error -> error.caused(e))
+                || (e.getCause() instanceof IOException && !(e instanceof DamagedException))) {
+            throw WorkDirectory.failure(directory, e);
+        }
+        String why = message.replace(" " + directory.resolve("base"), "").replace("the backup is corrupt: ", "");
+        return DamageException.corrupt(object, why, e);
+    }
+
+    Store store() {
+        return store;
+    }
+
+    Stamp stamp() {
+        return Stamp.of(store);
+    }
+
+    private boolean fits(Point end) {
+        return end.isExact() ? store.revision() == end.revision() : store.revision() <= end.revision();
+    }
+
+    /**
+     * Applies entries of a segment. After its last entry, the store must have the revision that its name says.
+     *
+     * @param applying receives each batch, and the call that applies it
+     */
+    void apply(ObjectName segment, List<Entry> entries, BiConsumer<List<Entry>, Runnable> applying)
+            throws DamageException, ArchiveException {
+        try {
+            EntryBatcher batcher = new EntryBatcher(batch -> applying.accept(batch, () -> {
+                store.apply(batch, place -> false);
+                store.collectGarbage(Urgency.NORMAL); // or the disk would need room for the whole log
+            }));
+            entries.forEach(batcher::add);
+            batcher.flush();
+        } catch (StoreException e) {
+            DamageException damage = damage(e instanceof DamagedException ? base : segment, directory, e);
+            throw new DamageException(Kind.CONFLICT, damage.text(), e);
+        }
+        if (store.appliedIndex() == segment.end().index() && !fits(segment.end())) {
+            throw new DamageException(
+                    Kind.CONFLICT,
+                    "the replay of " + segment + " after " + base + " gives revision " + store.revision()
+                            + ", which its name contradicts");
+        }
+    }
+
+    void apply(ObjectName segment, List<Entry> entries) throws DamageException, ArchiveException {
+        apply(segment, entries, (batch, call) -> call.run());
+    }
+
+    /** Remembers the state for {@link #rollBack}, by hard links. */
+    void save() throws ArchiveException {
+        onDisk(() -> {
+            Disk.deleteTree(directory.resolve("saved"));
+            store.checkpoint(directory.resolve("saved"));
+        });
+    }
+
+    void rollBack() throws ArchiveException {
+        onDisk(() -> store.replaceWith(directory.resolve("saved")));
+    }
+
+    /** Applies a part of an entry, after which no name tells the revision. */
+    void applyPart(Entry part) throws ArchiveException {
+        onDisk(() -> store.apply(List.of(part), place -> false));
+    }
+
+    /** Makes the directory of a backup, which lasts until this is closed. */
+    Path checkpoint(String version, Instant created) throws ArchiveException {
+        Path checkpoint = directory.resolve("checkpoint");
+        onDisk(() -> {
+            store.checkpoint(checkpoint);
+            CheckpointManifest.write(checkpoint, version, created, digests);
+        });
+        return checkpoint;
+    }
+
+    /** See {@link StoreView#digest}. */
+    String digest(Progress progress) throws DamageException, ArchiveException {
+        LongConsumer hashed = progress.begin("hashed");
+        return HexFormat.of().formatHex(read(view -> view.withProgress(hashed).digest()));
+    }
+
+    /** Requires what a restore requires: that the store agrees with itself. */
+    void audit(Progress progress) throws DamageException, ArchiveException {
+        LongConsumer audited = progress.begin("audited");
+        read(view -> view.withProgress(audited).audit());
+    }
+
+    @CanIgnoreReturnValue
+    private <T> T read(Function<StoreView, T> all) throws DamageException, ArchiveException {
+        try {
+            return store.view(all);
+        } catch (StoreException e) {
+            throw damage(base, directory, e);
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private void onDisk(Step step) throws ArchiveException {
+        try {
+            step.run();
+        } catch (IOException | StoreException e) {
+            throw WorkDirectory.failure(directory, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        discard(store, directory);
+    }
+
+    private static void discard(@Nullable Store store, Path directory) {
+        try {
+            if (store != null) {
+                store.close();
+            }
+        } catch (StoreException e) {
+            LOG.debug("the store in {} was not flushed, and is not needed", directory, e);
+        }
+        try {
+            Disk.deleteTree(directory);
+        } catch (IOException e) {
+            LOG.debug("{} stays until its parent is deleted", directory, e);
+        }
+    }
+}

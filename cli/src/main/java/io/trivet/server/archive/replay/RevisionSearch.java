@@ -1,0 +1,135 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.replay.Replay.Link;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.CopiedRecord;
+import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.MigrationStep;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.Write;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a replica to the last state with a revision. Only applying an entry tells how many revisions it makes. So a segment that may pass
+ * the revision is applied on trial, and then again up to the right entry.
+ *
+ * <p>One entry can make several revisions: it has the writes of several clients, ends several leases, or copies several revisions of etcd.
+ * Such an entry is cut between two revisions. A revision itself is never cut.
+ */
+final class RevisionSearch {
+    private final Replica replica;
+    private final long revision;
+
+    /** The first entry after which the revision is higher; null until it is found. */
+    private @Nullable Entry passing;
+
+    /** The lowest revision above the wanted one that the store has had. */
+    private long above;
+
+    RevisionSearch(Replica replica, long revision) {
+        this.replica = replica;
+        this.revision = revision;
+    }
+
+    /** Applies a link as far as it does not pass the revision. Returns whether it would. */
+    boolean stopsIn(Link link) throws DamageException, ArchiveException {
+        if (link.segment().end().revision() <= revision) {
+            replica.apply(link.segment(), link.entries());
+            return false;
+        }
+        replica.save();
+        replica.apply(link.segment(), link.entries(), this::tryBatch);
+        Entry entry = passing;
+        if (entry == null) {
+            return false;
+        }
+        replica.rollBack();
+        replica.apply(link.segment(), Chain.between(link.entries(), 0, entry.index() - 1));
+        if (replica.store().revision() < revision) {
+            cut(entry);
+        }
+        return true;
+    }
+
+    /** The next revision of the cluster, if it has skipped the wanted one; otherwise 0. */
+    long skippedTo() {
+        return replica.store().revision() < revision ? above : 0;
+    }
+
+    private void tryBatch(List<Entry> batch, Runnable apply) {
+        apply.run();
+        Store store = replica.store();
+        for (int i = 0; passing == null && store.revision() > revision; i++) {
+            above = store.revisionUpTo(batch.get(i).index());
+            passing = above > revision ? batch.get(i) : null;
+        }
+    }
+
+    /** Finds by bisection the most parts that do not pass the revision. */
+    private void cut(Entry entry) throws ArchiveException {
+        Proposal whole = ProposalCodec.decode(entry.data());
+        int fit = 0;
+        int tooMany = parts(whole);
+        replica.save();
+        while (tooMany - fit > 1) {
+            int count = (fit + tooMany) >>> 1;
+            replica.applyPart(first(count, entry, whole));
+            if (replica.store().revision() > revision) {
+                tooMany = count;
+                above = replica.store().revision();
+            } else {
+                fit = count;
+            }
+            replica.rollBack();
+        }
+        if (fit > 0) {
+            replica.applyPart(first(fit, entry, whole));
+        }
+    }
+
+    /** Each makes one revision at most, unless it skips some. */
+    private static int parts(Proposal proposal) {
+        Command command = proposal.writes().get(0).command();
+        if (command instanceof Command.Expire expire) {
+            return 1 + expire.leases().size(); // its keys come first
+        } else if (command instanceof Command.Migrate migrate
+                && migrate.step() instanceof MigrationStep.Follow follow) {
+            return (int) follow.changes().stream()
+                    .mapToLong(CopiedRecord::modRevision)
+                    .distinct()
+                    .count();
+        }
+        return proposal.writes().size();
+    }
+
+    private static Entry first(int count, Entry entry, Proposal whole) {
+        Write write = whole.writes().get(0);
+        List<Write> writes;
+        if (write.command() instanceof Command.Expire expire) {
+            writes = with(
+                    write, new Command.Expire(expire.keys(), expire.leases().subList(0, count - 1)));
+        } else if (write.command() instanceof Command.Migrate migrate
+                && migrate.step() instanceof MigrationStep.Follow follow) {
+            long end = follow.changes().get(0).modRevision() + count;
+            List<CopiedRecord> changes = follow.changes().stream()
+                    .takeWhile(change -> change.modRevision() < end)
+                    .toList();
+            writes = with(write, new Command.Migrate(migrate.source(), new MigrationStep.Follow(changes)));
+        } else {
+            writes = whole.writes().subList(0, count);
+        }
+        byte[] data =
+                ProposalCodec.encode(new Proposal(whole.wallMillis(), whole.clusterMillis(), writes), Level.NEWEST);
+        return new Entry(entry.index(), entry.term(), ByteBuffer.wrap(data));
+    }
+
+    private static List<Write> with(Write write, Command command) {
+        return List.of(new Write(command, write.token(), write.idempotencyKey(), write.lock()));
+    }
+}

@@ -1,0 +1,110 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.replay.Catalog.Day;
+import io.trivet.server.concurrent.Threads;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments with entries between two indexes, ordered by where they begin. Other threads read and decode the next ones. Only the names
+ * of the current days are in memory. One thread calls it.
+ */
+final class Segments implements AutoCloseable {
+    private static final int THREADS = 4;
+    private static final int MAX_AHEAD = 16;
+
+    /** A segment's size tells only how long it can be when decoded: deflate shrinks to a thousandth at best. */
+    private static final long MAX_INFLATION = 1032;
+
+    private static final long LONGEST_BYTES = 2L * Segment.FULL_BYTES;
+    private static final long MAX_AHEAD_BYTES = 3L * Segment.FULL_BYTES;
+
+    private record Listed(ObjectName name, long decodedBytes) {}
+
+    /** A segment that is being read. */
+    record Pending(ObjectName name, long decodedBytes, Future<Segment> result) {
+        Segment await() throws DamageException, ArchiveException {
+            try {
+                return result.get();
+            } catch (InterruptedException e) {
+                throw Archive.interrupted(e);
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof DamageException damage) {
+                    throw damage;
+                } else if (e.getCause() instanceof ArchiveException failure) {
+                    throw failure;
+                }
+                throw new IllegalStateException("cannot read " + name + ": " + e.getCause(), e);
+            }
+        }
+    }
+
+    private final Archive archive;
+    private final long after;
+    private final long last;
+    private final Queue<Day> days = new PriorityQueue<>(Comparator.comparingLong(Day::after));
+    private final Queue<Listed> listed = new PriorityQueue<>(
+            Comparator.comparingLong((Listed one) -> one.name().after())
+                    .thenComparingLong(one -> one.name().end().index())
+                    .thenComparing(one -> one.name().random()));
+    private final Queue<Pending> ahead = new ArrayDeque<>();
+    private final ExecutorService readers = Threads.pool("archive-reader", THREADS);
+
+    /** Those that end after one index and not after another. */
+    Segments(Archive archive, Collection<Day> days, long after, long last) {
+        this.archive = archive;
+        this.after = after;
+        this.last = last;
+        days.stream().filter(day -> day.last() > after && day.after() < last).forEach(this.days::add);
+    }
+
+    /** Null after the last. */
+    @Nullable Pending next() throws ArchiveException {
+        readAhead();
+        Pending next = ahead.poll();
+        readAhead();
+        return next;
+    }
+
+    private void readAhead() throws ArchiveException {
+        for (Listed first = first(); first != null && hasRoomFor(first); first = first()) {
+            ObjectName name = listed.remove().name();
+            ahead.add(new Pending(name, first.decodedBytes(), readers.submit(() -> archive.segment(name))));
+        }
+    }
+
+    private boolean hasRoomFor(Listed next) {
+        return ahead.size() < MAX_AHEAD
+                && ahead.stream().mapToLong(Pending::decodedBytes).sum() + next.decodedBytes() <= MAX_AHEAD_BYTES;
+    }
+
+    /** Days may overlap: a clock can be set back, and a second archiver can lag. */
+    private @Nullable Listed first() throws ArchiveException {
+        while (!days.isEmpty()
+                && (listed.isEmpty()
+                        || days.element().after() <= listed.element().name().after())) {
+            Archive.list(archive.bucket(), days.remove().prefix(), (text, bytes) -> {
+                ObjectName name = ObjectName.parse(text);
+                if (name != null && name.end().index() > after && name.end().index() <= last) {
+                    listed.add(new Listed(name, Math.min(LONGEST_BYTES, bytes * MAX_INFLATION)));
+                }
+            });
+        }
+        return listed.peek();
+    }
+
+    @Override
+    public void close() {
+        readers.shutdownNow();
+    }
+}

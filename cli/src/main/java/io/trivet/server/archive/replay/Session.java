@@ -1,0 +1,11 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.backup.Progress;
+import java.util.function.Consumer;
+
+/**
+ * What every replay of a command needs.
+ *
+ * @param notes receives warnings for the operator, each a sentence
+ */
+public record Session(Archive archive, WorkDirectory work, Progress progress, Consumer<String> notes) {}

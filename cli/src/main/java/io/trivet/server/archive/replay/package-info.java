@@ -1,0 +1,14 @@
+/**
+ * Reads an archive. Each command takes these steps:
+ *
+ * <ol>
+ *   <li>{@code Catalog} lists the names, which tell the timelines and their ranges.
+ *   <li>{@code Replica} opens a base as a store.
+ *   <li>{@code Segments} reads the log after it, and {@code Chain} proves that each segment continues the one before.
+ *   <li>The store applies the entries, as a node did.
+ * </ol>
+ */
+@NullMarked
+package io.trivet.server.archive.replay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,103 @@
+package io.trivet.server.cli.archive;
+
+import io.trivet.server.Version;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.replay.Extraction;
+import io.trivet.server.archive.replay.Goal;
+import io.trivet.server.archive.replay.Points;
+import io.trivet.server.archive.replay.Session;
+import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.FileTarget;
+import io.trivet.server.backup.Target;
+import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.client.Sizes;
+import io.trivet.statemachine.checkpoint.BackupFile;
+import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.disk.Disk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code trivet archive extract}. */
+@Command(
+        name = "extract",
+        description = {
+            "Writes an ordinary backup of one point in time, for restore or export --backup.",
+            "If the archive lacks that point, it fails and names the nearest ones."
+        })
+final class ExtractCommand extends ReplayCommand {
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "the backup, which is not encrypted; it appears only once it is complete and verified")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path file;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "the state at this time, " + TimeConverter.EXAMPLES)
+    private @Nullable Instant at;
+
+    @Option(
+            names = "--revision",
+            paramLabel = "N",
+            converter = FlagConverter.Revisions.class,
+            description = "the last state with this revision, which is the moment before revision N+1")
+    private @Nullable Long revision;
+
+    @Option(names = "--latest", description = "the end of the archive")
+    private boolean isLatest;
+
+    @Option(names = "--force", description = "overwrites an existing FILE")
+    private boolean force;
+
+    @SuppressWarnings("NullAway.Init") // prepare sets it
+    private Target target;
+
+    @Override
+    void prepare() throws BackupException {
+        if ((at == null ? 0 : 1) + (revision == null ? 0 : 1) + (isLatest ? 1 : 0) != 1) {
+            throw misuse("name the point with exactly one of --at TIME, --revision N and --latest");
+        } else if (file.toString().equals("-") || Files.isDirectory(file)) {
+            throw misuse("FILE must name a file, not a directory or standard output");
+        } else if (!Files.isDirectory(Disk.parent(file))) {
+            throw misuse("there is no directory " + Disk.parent(file));
+        } else if (!Files.isWritable(Disk.parent(file))) {
+            throw misuse("cannot write in " + Disk.parent(file));
+        }
+        target = new FileTarget(file, force);
+    }
+
+    @Override
+    Path defaultTemporary() {
+        return Disk.parent(file);
+    }
+
+    @Override
+    void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
+        Goal goal = at != null ? new Goal.At(at) : revision != null ? new Goal.Revision(revision) : new Goal.Latest();
+        Extraction.Result result = new Extraction(session, goal, target, Version.current()).run(timeline);
+        session.progress().begin("").accept(0); // ends the last pass before the result is printed
+        BackupFile backup = result.saved().backup();
+        CheckpointManifest manifest = backup.manifest();
+        printf(
+                "extracted %s: cluster %s, %d keys, %s, SHA-256 %s%n",
+                file, manifest.clusterId(), manifest.keys(), Sizes.format(backup.bytes()), backup.digest());
+        printf(
+                "point: %s%s, revision %d, index %d, timeline %s%n",
+                Points.text(result.time()),
+                isLatest ? " (" + Times.age(result.time(), Instant.now()) + ")" : "",
+                manifest.revision(),
+                manifest.index(),
+                result.timeline());
+        printf(
+                "restore this file on every member with --bump-revision %d, so that no archived revision is used again%n",
+                result.bump());
+    }
+}

@@ -1,0 +1,103 @@
+package io.trivet.server.cli.archive;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.Timeline.Range;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
+import io.trivet.server.archive.replay.Catalog;
+import io.trivet.server.archive.replay.Gap;
+import io.trivet.server.archive.replay.Points;
+import io.trivet.server.cli.options.ToolCommand;
+import io.trivet.server.client.Sizes;
+import io.trivet.server.http.message.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code trivet archive list}. */
+@Command(
+        name = "list",
+        description = "Shows the timelines of an archive, what can be restored, and the gaps. It needs no key.")
+final class ListCommand extends ToolCommand {
+    @Mixin
+    private final BucketOptions location = new BucketOptions();
+
+    @Option(names = "--json", description = "prints JSON")
+    private boolean isJson;
+
+    @Override
+    protected void run() throws ArchiveException, BucketException {
+        List<Timeline> timelines;
+        try (Bucket bucket = location.open()) {
+            timelines = Catalog.read(bucket).timelines();
+        }
+        if (isJson) {
+            ObjectNode json = Json.object();
+            ArrayNode all = json.putArray("timelines");
+            timelines.forEach(timeline -> describe(timeline, all.addObject()));
+            print(json.toPrettyString());
+        } else {
+            timelines.forEach(this::describe);
+        }
+    }
+
+    private void describe(Timeline timeline) {
+        int bases = timeline.bases().size();
+        printf(
+                "timeline %s: %s, %d %s, ends %s%n",
+                timeline.id(),
+                Sizes.format(timeline.bytes()),
+                bases,
+                bases == 1 ? "base" : "bases",
+                Times.age(Points.time(Objects.requireNonNull(timeline.end())), Instant.now()));
+        if (bases == 0) {
+            print("  nothing can be restored without a base");
+        }
+        for (Range range : timeline.ranges()) {
+            print("  restorable: " + Points.text(range));
+            Gap gap = Gap.after(range, timeline);
+            if (gap != null) {
+                print("  gap: " + gap);
+            }
+        }
+    }
+
+    private static void describe(Timeline timeline, ObjectNode json) {
+        json.put("id", timeline.id().toString())
+                .put("cluster", timeline.id().cluster())
+                .put("bytes", timeline.bytes())
+                .put("bases", timeline.bases().size());
+        json.set("end", json(Objects.requireNonNull(timeline.end())));
+        ArrayNode ranges = json.putArray("ranges");
+        ArrayNode gaps = json.putArray("gaps");
+        for (Range range : timeline.ranges()) {
+            ranges.add(json(range.start(), Points.end(range)));
+            Gap gap = Gap.after(range, timeline);
+            if (gap != null) {
+                gaps.add(json(gap.from(), gap.to()));
+            }
+        }
+    }
+
+    private static ObjectNode json(Point from, Point to) {
+        ObjectNode json = Json.object();
+        json.set("from", json(from));
+        json.set("to", json(to));
+        return json;
+    }
+
+    private static ObjectNode json(Point point) {
+        return Json.object()
+                .put("time", Points.text(Points.time(point)))
+                .put("revision", point.revision())
+                .put("exact", point.isExact())
+                .put("index", point.index());
+    }
+}

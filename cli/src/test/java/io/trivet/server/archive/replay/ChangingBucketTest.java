@@ -1,0 +1,185 @@
+package io.trivet.server.archive.replay;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.age.Identities;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
+import io.trivet.server.archive.bucket.DirectoryBucket;
+import io.trivet.server.backup.FileTarget;
+import io.trivet.server.backup.Progress;
+import io.trivet.server.backup.Verification;
+import io.trivet.server.failure.ExitCode;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The bucket fails, or retention deletes objects, while they are read. */
+@Tag("release:archive")
+class ChangingBucketTest {
+    @TempDir
+    Path directory;
+
+    private final List<String> lines = new ArrayList<>();
+    private PlayedHistory history;
+    private WorkDirectory work;
+    private final List<Path> expiring = new ArrayList<>();
+
+    private interface Fault {
+        InputStream on(String name, Bucket real) throws IOException;
+    }
+
+    @BeforeEach
+    void archive() throws Exception {
+        history = new PlayedHistory(directory.resolve("archive"), "c/a-1");
+        work = WorkDirectory.in(directory);
+        expiring.add(history.base());
+        history.puts("a", "b");
+        expiring.add(history.segment());
+    }
+
+    @AfterEach
+    void close() {
+        work.close();
+        history.close();
+    }
+
+    private Session session(Fault fault) {
+        Bucket real = new DirectoryBucket(directory.resolve("archive"));
+        Bucket faulty = new Bucket() {
+            @Override
+            public InputStream get(String name) throws IOException {
+                return fault.on(name, real);
+            }
+
+            @Override
+            public void list(String prefix, Listing listing) throws IOException {
+                real.list(prefix, listing);
+            }
+
+            @Override
+            public void put(String name, Path file) {
+                throw new AssertionError("a replay only reads");
+            }
+
+            @Override
+            public void delete(String name) {
+                throw new AssertionError("a replay only reads");
+            }
+
+            @Override
+            public void deleteAbandoned(String prefix) {
+                throw new AssertionError("a replay only reads");
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new Session(new Archive(faulty, Identities.NONE), work, Progress.NONE, lines::add);
+    }
+
+    private String extract(Goal goal, Fault fault) throws Exception {
+        Path file = directory.resolve("out.trivet");
+        Extraction.Result result = new Extraction(session(fault), goal, new FileTarget(file, true), "test").run(null);
+        return Verification.run(result.saved().file(), directory, Progress.NONE).content();
+    }
+
+    /** Just before the first object is read, the archive goes on and its start expires. */
+    private Fault retention() {
+        AtomicBoolean isDone = new AtomicBoolean();
+        return (name, real) -> {
+            synchronized (isDone) {
+                if (!isDone.getAndSet(true)) {
+                    history.base();
+                    history.puts("c");
+                    history.segment();
+                    for (Path object : expiring) {
+                        Files.delete(object);
+                    }
+                }
+            }
+            return real.get(name);
+        };
+    }
+
+    @Test
+    void when_eachStreamBreaksOnce_then_itIsReadAgain() throws Exception {
+        Set<String> broken = Collections.synchronizedSet(new HashSet<>());
+        Fault breaking = (name, real) -> !broken.add(name)
+                ? real.get(name)
+                : new FilterInputStream(real.get(name)) {
+                    private int reads;
+
+                    @Override
+                    public int read(byte[] bytes, int offset, int length) throws IOException {
+                        if (++reads > 1) {
+                            throw new BucketException(BucketException.Kind.UNAVAILABLE, "reset", null);
+                        }
+                        return super.read(bytes, offset, Math.min(length, 20));
+                    }
+                };
+
+        assertEquals(history.digest(3), extract(new Goal.Latest(), breaking));
+        assertEquals(2, broken.size());
+    }
+
+    @Test
+    void when_theBucketRefuses_then_noObjectIsBlamed() {
+        ArchiveException e = assertThrows(
+                ArchiveException.class,
+                () -> extract(new Goal.Latest(), (name, real) -> {
+                    throw new BucketException(BucketException.Kind.REFUSED, "wrong credentials", null);
+                }));
+
+        assertEquals("wrong credentials", e.getMessage());
+        assertEquals(ExitCode.CONFIGURATION, e.exitCode());
+    }
+
+    @Test
+    void when_theBaseExpiresMeanwhile_then_theLatestPointComesFromTheNextOne() throws Exception {
+        String extracted = extract(new Goal.Latest(), retention());
+
+        assertEquals(history.digest(4), extracted);
+    }
+
+    @Test
+    void when_thePointExpiresMeanwhile_then_theNewStartIsNamed() {
+        ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new Goal.Revision(2), retention()));
+
+        assertTrue(e.getMessage().contains("after:  --at " + Points.text(history.point(3))), e.getMessage());
+    }
+
+    @Test
+    void when_objectsExpireDuringVerify_then_theyAreNoDamage() throws Exception {
+        new Verifier(session(retention()), lines::add).run(null);
+
+        assertTrue(lines.toString().contains("has expired meanwhile"), lines::toString);
+    }
+
+    @Test
+    void when_aNeededObjectVanishesDuringVerify_then_itIsDamage() {
+        Verifier verifier =
+                new Verifier(session((name, real) -> real.get(name.endsWith(".log") ? name + "x" : name)), lines::add);
+
+        assertEquals(
+                ExitCode.BACKUP,
+                assertThrows(ArchiveException.class, () -> verifier.run(null)).exitCode());
+        assertTrue(lines.toString().contains(".log is missing"), lines::toString);
+    }
+}
