@@ -4,6 +4,8 @@ import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,6 +25,9 @@ public final class WorkDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkDirectory.class);
     private static final String PREFIX = ".trivet-archive-";
     private static final String LOCK = "lock";
+
+    /** At Ctrl-C, a store still creates and deletes files in it. */
+    private static final int DELETE_ATTEMPTS = 20;
 
     /** This process must not open their locks again: closing any descriptor of a file releases its lock. */
     private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
@@ -105,8 +110,14 @@ public final class WorkDirectory implements AutoCloseable {
     @Override
     public void close() {
         try (lock) {
-            if (Files.exists(path)) {
-                delete(path);
+            for (int attempt = 1; Files.exists(path); attempt++) {
+                try {
+                    delete(path);
+                } catch (DirectoryNotEmptyException | NoSuchFileException e) {
+                    if (attempt == DELETE_ATTEMPTS) {
+                        throw e;
+                    }
+                }
             }
         } catch (IOException e) {
             LOG.warn("cannot delete {}: {}", path, Disk.reason(e));

@@ -75,7 +75,7 @@ public final class Archive {
         try {
             read(name, decrypted -> copy(decrypted, file, progress));
         } catch (UncheckedIOException e) {
-            throw WorkDirectory.failure(Disk.parent(file), e);
+            throw Replica.diskFailure(Disk.parent(file), e);
         }
     }
 
@@ -148,3 +148,4 @@ public final class Archive {
         return new ArchiveException(ExitCode.INTERNAL, "interrupted", e);
     }
 }
+

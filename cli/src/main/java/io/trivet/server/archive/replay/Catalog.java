@@ -166,3 +166,4 @@ public final class Catalog {
         return highestRevisions.getOrDefault(cluster, 0L);
     }
 }
+

@@ -67,3 +67,4 @@ final class Chain {
                 "the segments of " + timeline + " after index " + after + " and up to " + last + " are missing");
     }
 }
+

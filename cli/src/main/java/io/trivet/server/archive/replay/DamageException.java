@@ -67,3 +67,4 @@ final class DamageException extends Exception {
         return kind == Kind.LOCKED ? ExitCode.CONFIGURATION : ExitCode.BACKUP;
     }
 }
+

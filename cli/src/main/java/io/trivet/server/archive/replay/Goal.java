@@ -68,3 +68,4 @@ public sealed interface Goal {
         }
     }
 }
+

@@ -66,3 +66,4 @@ final class Nearest {
                         .orElse("none");
     }
 }
+

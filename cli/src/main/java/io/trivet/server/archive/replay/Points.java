@@ -43,3 +43,4 @@ public final class Points {
         return text(range.start()) + " to " + text(end(range));
     }
 }
+

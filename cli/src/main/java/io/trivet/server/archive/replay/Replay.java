@@ -150,3 +150,4 @@ final class Replay implements AutoCloseable {
         replica.close();
     }
 }
+

@@ -1,5 +1,7 @@
 package io.trivet.server.archive.replay;
 
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.server.failure.ExitCode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
@@ -60,12 +62,11 @@ final class Replica implements AutoCloseable {
     /** Downloads a base, verifies its digests, and requires it to be what its name says. */
     static Replica open(Archive archive, ObjectName base, WorkDirectory work, Progress progress)
             throws DamageException, ArchiveException {
-        Path directory = work.newPath();
+        Path directory = newDirectory(work);
         Path file = directory.resolve("base");
         Replica replica = null;
         boolean isOpen = false;
         try {
-            Files.createDirectory(directory);
             archive.download(base, file, progress.begin("downloaded"));
             Path live = directory.resolve("store");
             CheckpointManifest manifest =
@@ -82,7 +83,7 @@ final class Replica implements AutoCloseable {
             isOpen = true;
             return replica;
         } catch (IOException e) {
-            throw WorkDirectory.failure(directory, e);
+            throw diskFailure(directory, e);
         } catch (StoreException e) {
             throw damage(base, directory, e);
         } finally {
@@ -92,6 +93,24 @@ final class Replica implements AutoCloseable {
         }
     }
 
+    private static Path newDirectory(WorkDirectory work) throws ArchiveException {
+        try {
+            return Files.createDirectory(work.newFile());
+        } catch (IOException e) {
+            throw diskFailure(work.path(), e);
+        }
+    }
+
+    static ArchiveException diskFailure(Path directory, Exception cause) {
+        String why = cause instanceof IOException io ? Disk.reason(io) : cause.getMessage();
+        return new ArchiveException(
+                ExitCode.STORAGE,
+                OsError.FULL.caused(cause)
+                        ? "the disk of " + directory + " is full; make room for twice the store, or choose another with --tmp"
+                        : "cannot work in " + directory + ": " + why,
+                cause);
+    }
+
     /** Blames an object for a failure of the store, unless the machine has failed. */
     private static DamageException damage(ObjectName object, Path directory, StoreException e) throws ArchiveException {
         String message = String.valueOf(e.getMessage());
@@ -99,7 +118,7 @@ final class Replica implements AutoCloseable {
             return DamageException.newer(object, e);
         } else if (Stream.of(OsError.FULL, OsError.SHORTAGE, OsError.CORRUPT).anyMatch(error -> error.caused(e))
                 || (e.getCause() instanceof IOException && !(e instanceof DamagedException))) {
-            throw WorkDirectory.failure(directory, e);
+            throw diskFailure(directory, e);
         }
         String why = message.replace(" " + directory.resolve("base"), "").replace("the backup is corrupt: ", "");
         return DamageException.corrupt(object, why, e);
@@ -203,7 +222,7 @@ final class Replica implements AutoCloseable {
         try {
             step.run();
         } catch (IOException | StoreException e) {
-            throw WorkDirectory.failure(directory, e);
+            throw diskFailure(directory, e);
         }
     }
 
@@ -227,3 +246,4 @@ final class Replica implements AutoCloseable {
         }
     }
 }
+

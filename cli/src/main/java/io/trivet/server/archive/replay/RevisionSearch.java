@@ -133,3 +133,4 @@ final class RevisionSearch {
         return List.of(new Write(command, write.token(), write.idempotencyKey(), write.lock()));
     }
 }
+

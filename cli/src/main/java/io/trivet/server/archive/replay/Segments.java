@@ -108,3 +108,4 @@ final class Segments implements AutoCloseable {
         readers.shutdownNow();
     }
 }
+

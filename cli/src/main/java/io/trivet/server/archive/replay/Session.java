@@ -1,5 +1,6 @@
 package io.trivet.server.archive.replay;
 
+import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.backup.Progress;
 import java.util.function.Consumer;
 
@@ -9,3 +10,4 @@ import java.util.function.Consumer;
  * @param notes receives warnings for the operator, each a sentence
  */
 public record Session(Archive archive, WorkDirectory work, Progress progress, Consumer<String> notes) {}
+

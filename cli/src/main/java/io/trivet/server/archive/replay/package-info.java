@@ -12,3 +12,4 @@
 package io.trivet.server.archive.replay;
 
 import org.jspecify.annotations.NullMarked;
+

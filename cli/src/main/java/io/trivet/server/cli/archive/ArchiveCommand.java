@@ -9,3 +9,4 @@ import picocli.CommandLine.Command;
         description = "Backs up continuously to S3 or a directory, and extracts any point in time.",
         subcommands = {RunCommand.class, ListCommand.class, ChangesCommand.class, ExtractCommand.class, VerifyCommand.class})
 public final class ArchiveCommand extends CommandGroup {}
+

@@ -129,3 +129,4 @@ final class ChangesCommand extends ReplayCommand {
         }
     }
 }
+

@@ -101,3 +101,4 @@ final class ExtractCommand extends ReplayCommand {
                 result.bump());
     }
 }
+

@@ -101,3 +101,4 @@ final class ListCommand extends ToolCommand {
                 .put("index", point.index());
     }
 }
+

@@ -1,12 +1,13 @@
 package io.trivet.server.cli.archive;
 
+import io.trivet.server.archive.WorkDirectory;
+import java.util.concurrent.Semaphore;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.archive.replay.Archive;
 import io.trivet.server.archive.replay.Session;
-import io.trivet.server.archive.replay.WorkDirectory;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.options.ProgressLine;
@@ -38,7 +39,7 @@ abstract class ReplayCommand extends ToolCommand {
             names = "--tmp",
             paramLabel = "DIR",
             description =
-                    "the temporary directory, which needs room for twice the store; by default that of the output file, or else TMPDIR")
+                    "the temporary directory, which needs room for twice the store; by default that of the output file, or else TMPDIR or /var/tmp")
     private @Nullable Path temporary;
 
     /** Checks the command line, before anything is read. */
@@ -49,7 +50,7 @@ abstract class ReplayCommand extends ToolCommand {
 
     Path defaultTemporary() {
         String variable = System.getenv("TMPDIR");
-        return Path.of(variable == null || variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
+        return Path.of(variable == null || variable.isEmpty() ? "/var/tmp" : variable);
     }
 
     /** Whether lines of progress would not get between those of the result. */
@@ -62,12 +63,24 @@ abstract class ReplayCommand extends ToolCommand {
         prepare();
         Identities identities = identities();
         try (Bucket bucket = location.open();
-                WorkDirectory work = WorkDirectory.in(temporary == null ? defaultTemporary() : temporary);
+                WorkDirectory work = WorkDirectory.create(temporary == null ? defaultTemporary() : temporary);
                 ProgressLine line = new ProgressLine(err())) {
-            run(
-                    new Session(
-                            new Archive(bucket, identities), work, showsProgress() ? line : Progress.NONE, this::note),
-                    timeline);
+            Thread cleaner = new Thread(work::close, "trivet-stop");
+            Runtime.getRuntime().addShutdownHook(cleaner);
+            try {
+                run(new Session(new Archive(bucket, identities), work, showsProgress() ? line : Progress.NONE, this::note), timeline);
+            } finally {
+                dismiss(cleaner);
+            }
+        }
+    }
+
+    /** After Ctrl-C it never returns, or the command would report its deleted files as damage. */
+    private static void dismiss(Thread cleaner) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(cleaner);
+        } catch (IllegalStateException exiting) {
+            new Semaphore(0).acquireUninterruptibly();
         }
     }
 
@@ -86,3 +99,4 @@ abstract class ReplayCommand extends ToolCommand {
         err().flush();
     }
 }
+

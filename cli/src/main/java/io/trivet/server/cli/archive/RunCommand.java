@@ -147,3 +147,4 @@ final class RunCommand extends ClusterCommand {
         }
     }
 }
+

@@ -18,3 +18,4 @@ final class TimeConverter implements ITypeConverter<Instant> {
         }
     }
 }
+

@@ -240,3 +240,4 @@ final class Times {
         return amount + (time.isAfter(now) ? " ahead of this machine's clock" : " ago");
     }
 }
+

@@ -20,3 +20,4 @@ final class VerifyCommand extends ReplayCommand {
         new Verifier(session, this::print).run(timeline);
     }
 }
+

@@ -3,3 +3,4 @@
 package io.trivet.server.cli.archive;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -1,5 +1,6 @@
 package io.trivet.server.archive.replay;
 
+import io.trivet.server.archive.WorkDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +49,7 @@ class ChangingBucketTest {
     @BeforeEach
     void archive() throws Exception {
         history = new PlayedHistory(directory.resolve("archive"), "c/a-1");
-        work = WorkDirectory.in(directory);
+        work = WorkDirectory.create(directory);
         expiring.add(history.base());
         history.puts("a", "b");
         expiring.add(history.segment());
