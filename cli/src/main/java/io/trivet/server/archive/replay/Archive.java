@@ -148,4 +148,3 @@ public final class Archive {
         return new ArchiveException(ExitCode.INTERNAL, "interrupted", e);
     }
 }
-

@@ -166,4 +166,3 @@ public final class Catalog {
         return highestRevisions.getOrDefault(cluster, 0L);
     }
 }
-

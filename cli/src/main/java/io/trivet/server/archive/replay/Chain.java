@@ -67,4 +67,3 @@ final class Chain {
                 "the segments of " + timeline + " after index " + after + " and up to " + last + " are missing");
     }
 }
-

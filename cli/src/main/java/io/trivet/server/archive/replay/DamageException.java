@@ -67,4 +67,3 @@ final class DamageException extends Exception {
         return kind == Kind.LOCKED ? ExitCode.CONFIGURATION : ExitCode.BACKUP;
     }
 }
-

@@ -32,4 +32,3 @@ public record Gap(Point from, Point to, boolean isOpen) {
                 + Points.text(from) + (isOpen ? ", although later segments reach " : " and before ") + Points.text(to);
     }
 }
-

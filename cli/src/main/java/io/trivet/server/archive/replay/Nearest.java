@@ -66,4 +66,3 @@ final class Nearest {
                         .orElse("none");
     }
 }
-

@@ -43,4 +43,3 @@ public final class Points {
         return text(range.start()) + " to " + text(end(range));
     }
 }
-

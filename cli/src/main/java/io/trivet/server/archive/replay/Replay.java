@@ -150,4 +150,3 @@ final class Replay implements AutoCloseable {
         replica.close();
     }
 }
-

@@ -1,14 +1,14 @@
 package io.trivet.server.archive.replay;
 
-import io.trivet.server.archive.WorkDirectory;
-import io.trivet.server.failure.ExitCode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.replay.DamageException.Kind;
 import io.trivet.server.backup.Progress;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.EntryBatcher;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
@@ -106,7 +106,8 @@ final class Replica implements AutoCloseable {
         return new ArchiveException(
                 ExitCode.STORAGE,
                 OsError.FULL.caused(cause)
-                        ? "the disk of " + directory + " is full; make room for twice the store, or choose another with --tmp"
+                        ? "the disk of " + directory
+                                + " is full; make room for twice the store, or choose another with --tmp"
                         : "cannot work in " + directory + ": " + why,
                 cause);
     }
@@ -246,4 +247,3 @@ final class Replica implements AutoCloseable {
         }
     }
 }
-

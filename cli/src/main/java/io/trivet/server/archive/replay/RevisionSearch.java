@@ -133,4 +133,3 @@ final class RevisionSearch {
         return List.of(new Write(command, write.token(), write.idempotencyKey(), write.lock()));
     }
 }
-

@@ -108,4 +108,3 @@ final class Segments implements AutoCloseable {
         readers.shutdownNow();
     }
 }
-

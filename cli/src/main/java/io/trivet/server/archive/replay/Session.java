@@ -10,4 +10,3 @@ import java.util.function.Consumer;
  * @param notes receives warnings for the operator, each a sentence
  */
 public record Session(Archive archive, WorkDirectory work, Progress progress, Consumer<String> notes) {}
-

@@ -12,4 +12,3 @@
 package io.trivet.server.archive.replay;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -7,6 +7,11 @@ import picocli.CommandLine.Command;
 @Command(
         name = "archive",
         description = "Backs up continuously to S3 or a directory, and extracts any point in time.",
-        subcommands = {RunCommand.class, ListCommand.class, ChangesCommand.class, ExtractCommand.class, VerifyCommand.class})
+        subcommands = {
+            RunCommand.class,
+            ListCommand.class,
+            ChangesCommand.class,
+            ExtractCommand.class,
+            VerifyCommand.class
+        })
 public final class ArchiveCommand extends CommandGroup {}
-

@@ -101,4 +101,3 @@ final class ExtractCommand extends ReplayCommand {
                 result.bump());
     }
 }
-

@@ -101,4 +101,3 @@ final class ListCommand extends ToolCommand {
                 .put("index", point.index());
     }
 }
-

@@ -1,8 +1,7 @@
 package io.trivet.server.cli.archive;
 
-import io.trivet.server.archive.WorkDirectory;
-import java.util.concurrent.Semaphore;
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
@@ -14,6 +13,7 @@ import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.ToolCommand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +68,13 @@ abstract class ReplayCommand extends ToolCommand {
             Thread cleaner = new Thread(work::close, "trivet-stop");
             Runtime.getRuntime().addShutdownHook(cleaner);
             try {
-                run(new Session(new Archive(bucket, identities), work, showsProgress() ? line : Progress.NONE, this::note), timeline);
+                run(
+                        new Session(
+                                new Archive(bucket, identities),
+                                work,
+                                showsProgress() ? line : Progress.NONE,
+                                this::note),
+                        timeline);
             } finally {
                 dismiss(cleaner);
             }
@@ -99,4 +105,3 @@ abstract class ReplayCommand extends ToolCommand {
         err().flush();
     }
 }
-

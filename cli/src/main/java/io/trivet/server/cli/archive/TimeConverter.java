@@ -18,4 +18,3 @@ final class TimeConverter implements ITypeConverter<Instant> {
         }
     }
 }
-

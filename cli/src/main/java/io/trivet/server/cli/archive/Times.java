@@ -240,4 +240,3 @@ final class Times {
         return amount + (time.isAfter(now) ? " ahead of this machine's clock" : " ago");
     }
 }
-

@@ -20,4 +20,3 @@ final class VerifyCommand extends ReplayCommand {
         new Verifier(session, this::print).run(timeline);
     }
 }
-

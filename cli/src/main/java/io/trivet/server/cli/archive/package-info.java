@@ -3,4 +3,3 @@
 package io.trivet.server.cli.archive;
 
 import org.jspecify.annotations.NullMarked;
-

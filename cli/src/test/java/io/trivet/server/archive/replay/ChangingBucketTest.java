@@ -1,11 +1,11 @@
 package io.trivet.server.archive.replay;
 
-import io.trivet.server.archive.WorkDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;

@@ -1,5 +1,10 @@
 package io.trivet.server.cli.archive;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.server.cli.Main;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.disk.Disk;
@@ -14,10 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import io.trivet.server.archive.replay.PlayedHistory;
 
 /** A replay's directory has decrypted data, and must not outlast it. The command is held by an output that is not read. */
 @Tag("release:archive")
@@ -26,9 +27,19 @@ class InterruptedReplayTest extends WithHistory {
 
     @BeforeEach
     void start() throws IOException {
-        history.write(IntStream.range(0, 2000).mapToObj(i -> PlayedHistory.put("k".repeat(500) + i)).toArray(Command[]::new));
+        history.write(IntStream.range(0, 2000)
+                .mapToObj(i -> PlayedHistory.put("k".repeat(500) + i))
+                .toArray(Command[]::new));
         history.segment();
-        process = JavaProcess.of(Main.class, "archive", "changes", commands.archive.toString(), "--from", end(1), "--tmp", commands.directory.toString())
+        process = JavaProcess.of(
+                        Main.class,
+                        "archive",
+                        "changes",
+                        commands.archive.toString(),
+                        "--from",
+                        end(1),
+                        "--tmp",
+                        commands.directory.toString())
                 .redirectError(commands.directory.resolve("err").toFile())
                 .start();
         assertNotEquals(-1, process.getInputStream().read());
@@ -40,11 +51,14 @@ class InterruptedReplayTest extends WithHistory {
     }
 
     private List<Path> left() throws IOException {
-        return Disk.list(commands.directory).stream().filter(path -> path.getFileName().toString().startsWith(".")).toList();
+        return Disk.list(commands.directory).stream()
+                .filter(path -> path.getFileName().toString().startsWith("."))
+                .toList();
     }
 
     private void verify() {
-        Commands.trivet("archive", "verify", commands.archive.toString(), "--tmp", commands.directory.toString()).expect(0);
+        Commands.trivet("archive", "verify", commands.archive.toString(), "--tmp", commands.directory.toString())
+                .expect(0);
     }
 
     @Test

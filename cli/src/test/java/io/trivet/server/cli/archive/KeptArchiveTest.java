@@ -1,5 +1,11 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.archive.replay.PlayedHistory.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.backup.Progress;
 import io.trivet.statemachine.Store;
@@ -15,11 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static io.trivet.server.archive.replay.PlayedHistory.bytes;
+
 /**
  * What 0.7.0 has archived, every later release extracts. <b>Never regenerate or edit {@code archive-0.7.0.zip}</b>: if this fails, users'
  * archives fail too. A new format adds another file.
@@ -59,13 +61,15 @@ class KeptArchiveTest {
 
     @Test
     void when_theMomentBeforeTheDeletionIsExtracted_then_itHasKeysLeasesLocksAndUsers() throws Exception {
-        commands.run("changes shop/ --from 2026-12-31T03:02:30Z" + identity).expect(0, "2026-12-31T03:02:32.607Z\t18\tdelete\tshop/1\n");
+        commands.run("changes shop/ --from 2026-12-31T03:02:30Z" + identity)
+                .expect(0, "2026-12-31T03:02:32.607Z\t18\tdelete\tshop/1\n");
 
         commands.extract("--revision 17" + identity).expect(0);
 
         try (ExtractedBackup backup = ExtractedBackup.open(commands.file, commands.directory, Progress.NONE)) {
             Store store = backup.store();
-            assertArrayEquals(bytes("item 1"), store.read(bytes("shop/1")).record().value());
+            assertArrayEquals(
+                    bytes("item 1"), store.read(bytes("shop/1")).record().value());
             assertNull(store.read(bytes("workers/short")).record());
             long lease = store.read(bytes("workers/long")).record().lease();
             assertNotNull(store.view(view -> view.lease(lease)));
