@@ -20,16 +20,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Reads and decrypts objects. It tells an unusable object from a failure of the bucket or of the local disk. Thread-safe. */
 public final class Archive {
-    /** The pauses before an object is read again, after a failure that may pass. */
-    private static final List<Duration> PAUSES =
-            List.of(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(5));
-
     private static final int BUFFER_BYTES = 256 << 10;
 
     private interface Reader<T> {
@@ -70,7 +64,7 @@ public final class Archive {
         }
     }
 
-    /** Decrypts an object into a file, which it replaces. */
+    /** Decrypts an object into a file. */
     void download(ObjectName name, Path file, LongConsumer progress) throws DamageException, ArchiveException {
         try {
             read(name, decrypted -> copy(decrypted, file, progress));
@@ -110,41 +104,24 @@ public final class Archive {
             throw new DamageException(
                     Kind.LOCKED, name + " is encrypted; name the file with its private key in --identity");
         }
-        for (int failures = 0; ; failures++) {
-            try (InputStream stored = bucket.get(name.toString());
-                    InputStream decrypted = name.isEncrypted() ? identities.decrypt(stored) : stored) {
-                return reader.read(decrypted);
-            } catch (AgeException e) {
-                throw e.isWrongKey()
-                        ? new DamageException(
-                                Kind.LOCKED,
-                                name + " is encrypted for another key; add the file with that key as --identity",
-                                e)
-                        : new DamageException(Kind.CORRUPT, name + " " + e.getMessage(), e);
-            } catch (BucketException e) {
-                if (e.kind() == BucketException.Kind.MISSING) {
-                    throw new DamageException(Kind.MISSING, name + " is missing", e);
-                } else if (e.kind() == BucketException.Kind.REFUSED || failures == PAUSES.size()) {
-                    throw new ArchiveException(e);
-                }
-                pause(PAUSES.get(failures));
-            } catch (IOException e) {
-                throw new ArchiveException(
-                        ExitCode.STORAGE, "cannot read " + name + " in " + bucket + ": " + Disk.reason(e), e);
+        try (InputStream stored = bucket.get(name.toString());
+                InputStream decrypted = name.isEncrypted() ? identities.decrypt(stored) : stored) {
+            return reader.read(decrypted);
+        } catch (AgeException e) {
+            throw e.isWrongKey()
+                    ? new DamageException(
+                            Kind.LOCKED,
+                            name + " is encrypted for another key; add the file with that key as --identity",
+                            e)
+                    : new DamageException(Kind.CORRUPT, name + " " + e.getMessage(), e);
+        } catch (BucketException e) {
+            if (e.kind() == BucketException.Kind.MISSING) {
+                throw new DamageException(Kind.MISSING, name + " is missing", e);
             }
+            throw new ArchiveException(e);
+        } catch (IOException e) {
+            throw new ArchiveException(
+                    ExitCode.STORAGE, "cannot read " + name + " in " + bucket + ": " + Disk.reason(e), e);
         }
-    }
-
-    private static void pause(Duration pause) throws ArchiveException {
-        try {
-            Thread.sleep(pause.toMillis());
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
-    }
-
-    static ArchiveException interrupted(InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return new ArchiveException(ExitCode.INTERNAL, "interrupted", e);
     }
 }

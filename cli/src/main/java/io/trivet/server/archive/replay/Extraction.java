@@ -114,7 +114,14 @@ public final class Extraction {
                 }
             }
         }
-        return timelines.stream().allMatch(timeline -> timeline.bases().isEmpty()) ? ": it has no base yet" : "";
+        List<Range> ranges = timelines.stream()
+                .flatMap(timeline -> timeline.ranges().stream())
+                .toList();
+        if (ranges.isEmpty()) {
+            return ": it has no base yet";
+        }
+        boolean isLater = ranges.stream().allMatch(range -> goal.positionOf(Points.end(range)) < goal.position());
+        return isLater ? ", which ends with its last archived write" : "";
     }
 
     /** @param reached null if no base could be opened */

@@ -37,7 +37,8 @@ final class Segments implements AutoCloseable {
             try {
                 return result.get();
             } catch (InterruptedException e) {
-                throw Archive.interrupted(e);
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted while reading " + name, e);
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof DamageException damage) {
                     throw damage;

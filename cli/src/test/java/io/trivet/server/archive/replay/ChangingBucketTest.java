@@ -20,16 +20,15 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bucket fails, or retention deletes objects, while they are read. */
 @Tag("release:archive")
@@ -119,10 +118,10 @@ class ChangingBucketTest {
         };
     }
 
-    @Test
-    void when_eachStreamBreaksOnce_then_itIsReadAgain() throws Exception {
-        Set<String> broken = Collections.synchronizedSet(new HashSet<>());
-        Fault breaking = (name, real) -> !broken.add(name)
+    @ParameterizedTest
+    @ValueSource(strings = {".trivet", ".log"})
+    void when_aStreamBreaksForGood_then_theObjectIsNotCalledCorrupt(String suffix) {
+        Fault breaking = (name, real) -> !name.endsWith(suffix)
                 ? real.get(name)
                 : new FilterInputStream(real.get(name)) {
                     private int reads;
@@ -136,8 +135,10 @@ class ChangingBucketTest {
                     }
                 };
 
-        assertEquals(history.digest(3), extract(new Goal.Latest(), breaking));
-        assertEquals(2, broken.size());
+        ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new Goal.Latest(), breaking));
+
+        assertEquals("reset", e.getMessage());
+        assertEquals(ExitCode.STORAGE, e.exitCode());
     }
 
     @Test
