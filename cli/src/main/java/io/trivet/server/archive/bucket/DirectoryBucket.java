@@ -9,6 +9,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -235,21 +236,19 @@ public final class DirectoryBucket implements Bucket {
     private boolean isForeign(String prefix, Path directory) {
         if (directory.endsWith("lost+found")) {
             return true;
-        } else if (!prefix.isEmpty() || !isDenied(directory)) {
+        } else if (!prefix.isEmpty()) {
             return false;
         }
-        if (skipped.add(directory)) {
-            LOG.warn("skipping {}, which this user may not read", directory);
-        }
-        return true;
-    }
-
-    private static boolean isDenied(Path directory) {
         try {
-            Files.newDirectoryStream(directory).close();
+            directory.getFileSystem().provider().checkAccess(directory, AccessMode.READ, AccessMode.EXECUTE);
             return false;
+        } catch (AccessDeniedException e) {
+            if (skipped.add(directory)) {
+                LOG.warn("skipping {}, which this user may not read", directory);
+            }
+            return true;
         } catch (IOException e) {
-            return e instanceof AccessDeniedException;
+            return false; // listing it reports that
         }
     }
 

@@ -243,7 +243,6 @@ final class S3Transport implements SdkHttpClient {
 
             /** Closes the connection, unless the response is complete. */
             @Override
-            @SuppressWarnings("FutureReturnValueIgnored") // cancelling does not fail
             public void close() {
                 isAborted = true;
                 if (signals.stream().allMatch(signal -> signal.buffers != null) && last == null) {

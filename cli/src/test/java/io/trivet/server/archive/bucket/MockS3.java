@@ -38,7 +38,7 @@ final class MockS3 implements AutoCloseable {
 
     private MockS3(HttpServer server) throws IOException {
         this.server = server;
-        server.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());

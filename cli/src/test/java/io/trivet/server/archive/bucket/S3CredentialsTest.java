@@ -117,8 +117,14 @@ class S3CredentialsTest extends MockedS3 {
     void when_theEndpointIsInSeveralPlaces_then_theNearestCounts() throws IOException {
         write(
                 ".aws/config",
-                "[default]\nendpoint_url = http://127.0.0.1:1\nservices = own\n"
-                        + "[services own]\ns3 =\n  endpoint_url = http://127.0.0.1:2\n");
+                """
+                [default]
+                endpoint_url = http://127.0.0.1:1
+                services = own
+                [services own]
+                s3 =
+                  endpoint_url = http://127.0.0.1:2
+                """);
         environment.remove("AWS_ENDPOINT_URL");
         assertEquals("http://127.0.0.1:2", endpoint(null));
         environment.put("AWS_ENDPOINT_URL", "127.0.0.1:3");

@@ -119,7 +119,7 @@ class S3FailuresTest extends MockedS3 {
 
     @Test
     void when_theServerHasNoTls_then_theMessageSaysSo() throws IOException {
-        try (ServerSocket plain = new ServerSocket(0, 9, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket plain = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
             new Thread(() -> rejectAll(plain)).start();
             environment.put("AWS_ENDPOINT_URL", "127.0.0.1:" + plain.getLocalPort());
             assertListFails(Kind.REFUSED, "begin the endpoint with http://");
