@@ -1,6 +1,7 @@
 package io.trivet.testing;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -131,5 +132,13 @@ public final class SeaweedFs implements AutoCloseable {
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
+        for (int i = 0; i < PORTS.size(); i++) { // no option moves these sockets
+            String name = "seaweedfs-" + PORTS.get(i).replace(".port.", "-") + "-" + ports.get(i) + ".sock";
+            try {
+                Files.deleteIfExists(Path.of("/tmp", name));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 }

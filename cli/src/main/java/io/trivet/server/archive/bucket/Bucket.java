@@ -23,6 +23,7 @@ public interface Bucket extends AutoCloseable {
 
     /**
      * Lists objects in the order of their names, and holds only some of them in memory. The listing may delete what it has received.
+     * SeaweedFS orders each directory by itself, so it lists {@code a/} before {@code a-b/}, unlike S3.
      *
      * @param prefix empty, or ends with a slash
      */

@@ -79,7 +79,8 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
     }
 
     private Cause notS3(String how) {
-        return refused(server + " is not an S3 server, it responds " + how + "; check --s3-endpoint and its port");
+        return refused(
+                server + " is not an S3 server, it responds " + how + "; check the scheme and port of --s3-endpoint");
     }
 
     private BucketException sentence(Action action, String name, Cause cause) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.core.SdkSystemSetting;
 
 /** Where settings and credentials come from. The SDK's metadata service is a mock, and it is told to discover its defaults there. */
-@Tag("gate")
+@Tag("release:archive")
 @Isolated
 class S3CredentialsTest extends MockedS3 {
     private static final String METADATA = SdkSystemSetting.AWS_EC2_METADATA_SERVICE_ENDPOINT.property();
@@ -115,9 +115,7 @@ class S3CredentialsTest extends MockedS3 {
 
     @Test
     void when_theEndpointIsInSeveralPlaces_then_theNearestCounts() throws IOException {
-        write(
-                ".aws/config",
-                """
+        write(".aws/config", """
                 [default]
                 endpoint_url = http://127.0.0.1:1
                 services = own
