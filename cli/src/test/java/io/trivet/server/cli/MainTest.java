@@ -23,7 +23,7 @@ class MainTest {
     void when_aCommandIsMisspelt_then_itIsNamed_withOneThatIsLikeIt() {
         assertEquals(2, run("wach", "a"));
         assertEquals(
-                "there is no command 'wach'\nDid you mean: trivet watch or trivet check?\nSee trivet --help\n",
+                "there is no command 'wach'\nDid you mean: trivet watch or trivet check or trivet archive?\nSee trivet --help\n",
                 err.toString());
     }
 
