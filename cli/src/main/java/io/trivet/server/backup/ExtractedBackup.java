@@ -40,7 +40,7 @@ public final class ExtractedBackup implements AutoCloseable {
     }
 
     /**
-     * The same for a file whose digests are verified.
+     * The same for a file whose head is read. That of etcd must have a verified digest.
      *
      * @param folder the temporary one; what an interrupted process has left there is deleted
      */

@@ -97,8 +97,7 @@ final class PartFile implements AutoCloseable {
             source.writeTo(out);
             out.flush();
             channel.force(true);
-            BackupFile backup = BackupFile.verify(path, progress.begin("verified"));
-            return requireSound(source, backup, progress);
+            return requireSound(source, BackupFile.inspect(path), progress); // extracting it compares every digest
         } catch (IOException e) {
             throw cannotWrite(path, e);
         } catch (StoreException e) {

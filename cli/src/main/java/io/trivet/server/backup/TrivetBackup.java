@@ -4,6 +4,7 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.StoreException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -57,8 +58,15 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
 
     @Override
     public List<String> extract(Path directory, LongConsumer progress) throws BackupException {
-        if (!BackupFile.extract(path, directory, progress).digest().equals(digest())) {
-            throw Kind.NOT_A_BACKUP.because(path + " was replaced while it was being restored");
+        try {
+            if (!BackupFile.extract(path, directory, progress).digest().equals(digest())) {
+                throw Kind.NOT_A_BACKUP.because(path + " was replaced while it was being restored");
+            }
+        } catch (StoreException e) {
+            if (e.getCause() instanceof IOException) { // of the disk
+                throw e;
+            }
+            throw Kind.NOT_A_BACKUP.because(e);
         }
         return List.of();
     }

@@ -37,7 +37,7 @@ public record Verification(Restorable backup, AuditReport audit, String content)
     }
 
     /**
-     * The same for a file whose digests are verified. No backup is saved or restored without it: digests may have been computed of damaged
+     * The same for a file whose head is read. No backup is saved or restored without it: digests may have been computed of damaged
      * data.
      *
      * @param work a directory for the store, which is made and deleted
