@@ -1,6 +1,7 @@
 package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
+import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.BufferedInputStream;
@@ -81,9 +82,11 @@ final class BackupReader implements AutoCloseable {
         if (!version.matches("[1-9][0-9]{0,8}\n")) {
             throw damaged("its first line makes no sense");
         } else if (Integer.parseInt(version.strip()) > BackupFile.VERSION) {
-            throw new StoreException(
-                    "the backup " + file + " has format version " + version.strip() + ", this build reads up to "
-                            + BackupFile.VERSION + ": use the version that made it or a newer one");
+            throw new NewerFormatException(
+                    "the backup " + file + " has format",
+                    Integer.parseInt(version.strip()),
+                    BackupFile.VERSION,
+                    "use the version that made it or a newer one");
         }
     }
 

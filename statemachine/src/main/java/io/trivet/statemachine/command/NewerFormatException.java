@@ -9,6 +9,11 @@ public final class NewerFormatException extends StoreException {
 
     /** @param what what has the version, as the subject of a sentence */
     public NewerFormatException(String what, long version, int newest) {
-        this(what + " version " + version + ", this build reads up to " + newest);
+        this(what, version, newest, "upgrade this node");
+    }
+
+    /** @param cure the second half of the sentence */
+    public NewerFormatException(String what, long version, int newest, String cure) {
+        super(what + " version " + version + ", this build reads up to " + newest + ": " + cure);
     }
 }
