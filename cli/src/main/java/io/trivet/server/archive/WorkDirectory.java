@@ -41,6 +41,12 @@ public final class WorkDirectory implements AutoCloseable {
         this.lock = lock;
     }
 
+    /** Where it is without {@code --tmp}. {@code /tmp} is often in memory. */
+    public static Path defaultParent() {
+        String variable = System.getenv().getOrDefault("TMPDIR", "");
+        return Path.of(variable.isBlank() ? "/var/tmp" : variable);
+    }
+
     /** @param parent an existing directory */
     public static WorkDirectory create(Path parent) throws ArchiveException {
         try {

@@ -76,7 +76,6 @@ final class RunCommand extends ClusterCommand {
     @Option(
             names = "--tmp",
             paramLabel = "DIR",
-            defaultValue = "${env:TMPDIR}",
             description =
                     "where base backups are verified, which needs twice the size of the store; by default TMPDIR or /var/tmp")
     private @Nullable Path temporary;
@@ -92,7 +91,7 @@ final class RunCommand extends ClusterCommand {
         Bucket bucket = target.create();
         requireAccess(bucket);
         Path parent = Endpoints.given(temporary);
-        WorkDirectory work = WorkDirectory.create(parent == null ? Path.of("/var/tmp") : parent);
+        WorkDirectory work = WorkDirectory.create(parent == null ? WorkDirectory.defaultParent() : parent);
         Archiver archiver = new Archiver(members, bucket, work, policy);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(archiver, work), "trivet-stop"));
         archiver.start().join(); // a signal ends the process
