@@ -11,6 +11,7 @@ import io.trivet.server.archive.replay.Segments.Pending;
 import io.trivet.server.failure.ExitCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,12 +36,13 @@ public final class Verifier {
 
     /**
      * @param wanted as for {@link Catalog#timelines(String)}
-     * @throws ArchiveException at the end, unless all ranges can be restored
+     * @throws ArchiveException at the end, unless all ranges can be restored, and the end of the newest timeline
      */
     public void run(@Nullable String wanted) throws ArchiveException {
         Catalog catalog = Catalog.read(session.archive().bucket());
         int ranges = 0;
-        for (Timeline timeline : catalog.timelines(wanted)) {
+        List<Timeline> timelines = catalog.timelines(wanted);
+        for (Timeline timeline : timelines) {
             report.accept("timeline " + timeline.id()
                     + (timeline.bases().isEmpty() ? " has no base, so nothing of it can be restored" : ""));
             for (Range range : timeline.ranges()) {
@@ -55,14 +57,18 @@ public final class Verifier {
                 }
             }
         }
+        Timeline newest = timelines.get(timelines.size() - 1);
         if (problems > 0) {
             throw new ArchiveException(
                     ExitCode.BACKUP,
                     "the archive has " + count(problems, "problem") + (locked > 0 ? ", and " + lockedText() : ""));
         } else if (locked > 0) {
             throw new ArchiveException(ExitCode.CONFIGURATION, lockedText());
-        } else if (ranges == 0) {
-            throw new ArchiveException(ExitCode.BACKUP, "nothing can be restored: there is no base yet");
+        } else if (newest.ranges().stream().allMatch(range -> Gap.after(range, newest) != null)) {
+            throw new ArchiveException(
+                    ExitCode.BACKUP,
+                    "the end of " + newest.id()
+                            + " cannot be restored until there is a new base; check that archive run works");
         }
         report.accept("verified " + count(ranges, "range") + ", with " + count(gaps, "gap"));
     }

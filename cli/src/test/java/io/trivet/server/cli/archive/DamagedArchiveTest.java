@@ -93,7 +93,22 @@ class DamagedArchiveTest extends WithHistory {
                 commands.extract("--latest")
                         .expect(8, "after index 2 is missing")
                         .nearest());
+        commands.run("verify").expect(8, "gap: the log after index 2 is missing", "the end of shop/abc-1 cannot be");
+        history.base();
         commands.run("verify").expect(0, "gap: the log after index 2 is missing", "with 1 gap");
+    }
+
+    @Test
+    void when_theNewestTimelineHasNoBase_then_verifyFails_untilAnotherIsNewer() throws Exception {
+        try (PlayedHistory restored = new PlayedHistory(commands.archive, "shop/def-1")) {
+            restored.puts("a");
+            restored.segment();
+        }
+        commands.run("verify").expect(8, "the end of shop/def-1 cannot be restored");
+
+        history.puts("a", "b");
+        history.segment();
+        commands.run("verify").expect(0, "shop/def-1 has no base");
     }
 
     @Test
