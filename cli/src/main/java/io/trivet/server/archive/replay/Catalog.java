@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One listing of an archive. Its memory grows with bases, gaps and days, not with segments. One thread. */
@@ -36,18 +37,25 @@ public final class Catalog {
     private final String url;
     private final Map<TimelineId, Timeline> timelines = new HashMap<>();
     private final Map<TimelineId, Map<String, Day>> days = new HashMap<>();
-    private final Map<String, Long> highestRevisions = new HashMap<>();
+    private final Consumer<ObjectName> observer;
+    private long highestRevision;
 
     /** The URLs of the archives that foreign objects belong to. */
     private final Set<String> elsewhere = new TreeSet<>();
 
-    private Catalog(String url) {
+    private Catalog(String url, Consumer<ObjectName> observer) {
+        this.observer = observer;
         this.url = url.replaceFirst("/+$", "");
     }
 
     /** @throws ArchiveException also if there is no archive at the URL */
     public static Catalog read(Bucket bucket) throws ArchiveException {
-        Catalog catalog = new Catalog(bucket.toString());
+        return read(bucket, name -> {});
+    }
+
+    /** @param observer receives each name */
+    static Catalog read(Bucket bucket, Consumer<ObjectName> observer) throws ArchiveException {
+        Catalog catalog = new Catalog(bucket.toString(), observer);
         Archive.list(bucket, "", catalog::add);
         if (catalog.timelines.isEmpty()) {
             throw catalog.elsewhere.isEmpty()
@@ -70,7 +78,8 @@ public final class Catalog {
             return;
         }
         timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, bytes);
-        highestRevisions.merge(name.timeline().cluster(), name.end().revision(), Math::max);
+        highestRevision = Math.max(highestRevision, name.end().revision());
+        observer.accept(name);
         if (!name.isBase()) {
             Day day = new Day(
                     text.substring(0, text.lastIndexOf('/') + 1),
@@ -161,8 +170,8 @@ public final class Catalog {
         return days.getOrDefault(timeline, Map.of()).values();
     }
 
-    /** No archived revision of a cluster is higher, in any of its timelines. */
-    long highestRevision(String cluster) {
-        return highestRevisions.getOrDefault(cluster, 0L);
+    /** No archived revision is higher, in any timeline. A restore may have given the cluster another name. */
+    long highestRevision() {
+        return highestRevision;
     }
 }

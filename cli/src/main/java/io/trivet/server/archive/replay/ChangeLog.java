@@ -5,6 +5,7 @@ import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.DamageException.Kind;
 import io.trivet.server.archive.replay.Replay.Link;
 import io.trivet.server.failure.ExitCode;
@@ -32,6 +33,7 @@ public final class ChangeLog {
     private final Session session;
     private final Instant from;
     private final Instant to;
+    private final Window window;
     private final Output output;
 
     private boolean hasBegun;
@@ -40,8 +42,8 @@ public final class ChangeLog {
     private int gaps;
 
     /**
-     * Clocks jump, so the window is a stretch of the log. It begins with the first entry at or after one time, and ends before the first
-     * after the other.
+     * Clocks jump, so the window is a stretch of the log. It begins with the first entry at or after one time, and ends with the last
+     * that is known to be at or before the other. So a wrong clock makes the list longer, not shorter.
      *
      * @param to null for the end of the archive
      */
@@ -49,6 +51,7 @@ public final class ChangeLog {
         this.session = session;
         this.from = from;
         this.to = to == null ? Instant.MAX : to;
+        this.window = new Window(from, this.to);
         this.output = output;
     }
 
@@ -58,7 +61,7 @@ public final class ChangeLog {
      * @throws ArchiveException also at the end, if the window has a gap
      */
     public String run(@Nullable String wanted) throws ArchiveException {
-        Catalog catalog = Catalog.read(session.archive().bucket());
+        Catalog catalog = Catalog.read(session.archive().bucket(), window);
         List<Timeline> timelines = catalog.timelines(wanted);
         List<Timeline> having = timelines.stream().filter(this::overlaps).toList();
         if (having.isEmpty()) {
@@ -74,8 +77,10 @@ public final class ChangeLog {
             session.notes().accept("the archive begins at " + Points.text(start) + ", and so do these changes");
         }
         for (Range range : timeline.ranges()) {
-            if (!hasEnded && overlaps(range.start(), Points.end(range))) {
-                read(catalog, range);
+            if (!hasEnded
+                    && (overlaps(range.start(), Points.end(range))
+                            || spans(timeline.id(), range.start(), range.end()))) {
+                read(catalog, timeline.id(), range);
             }
             Gap gap = Gap.after(range, timeline);
             if (gap == null && !hasEnded && !to.equals(Instant.MAX) && to.isAfter(Points.time(Points.end(range)))) {
@@ -83,8 +88,8 @@ public final class ChangeLog {
                         .accept("the archive ends at " + Points.text(Points.end(range)) + ", and so do these changes");
             } else if (gap != null
                     && !hasEnded
-                    && overlaps(gap.from(), gap.to())
-                    && to.isAfter(Points.time(gap.from()))) {
+                    && (overlaps(gap.from(), gap.to()) || spans(timeline.id(), gap.from(), gap.to()))
+                    && continuesAfter(timeline.id(), gap.from())) {
                 noteGap(gap.toString());
             }
         }
@@ -108,25 +113,35 @@ public final class ChangeLog {
         return !Points.time(start).isAfter(to) && !Points.time(end).isBefore(from);
     }
 
+    /** Whether the window has entries between two points, whatever their times are. */
+    private boolean spans(TimelineId timeline, Point start, Point end) {
+        return window.lastAfter(timeline, start.index()) != null && window.firstUpTo(timeline, end.index()) != null;
+    }
+
+    private boolean continuesAfter(TimelineId timeline, Point point) {
+        return to.isAfter(Points.time(point)) || window.lastAfter(timeline, point.index()) != null;
+    }
+
     private void noteGap(String why) {
         gaps++;
         session.notes().accept("GAP, changes are missing here: " + why);
     }
 
     /** After an unusable object, it goes on at the next base. */
-    private void read(Catalog catalog, Range range) throws ArchiveException {
+    private void read(Catalog catalog, TimelineId timeline, Range range) throws ArchiveException {
         List<ObjectName> earlier = range.bases().stream()
-                .filter(base -> Points.time(base.end()).isBefore(from))
+                .filter(base ->
+                        Points.time(base.end()).isBefore(from) && window.firstUpTo(timeline, base.after()) == null)
                 .toList();
         List<ObjectName> bases = earlier.isEmpty() ? range.bases().subList(0, 1) : earlier;
         while (!bases.isEmpty()) {
             long passed = bases.get(bases.size() - 1).after();
             try (Replay replay = Replay.open(session, catalog, range, bases)) {
                 try {
-                    follow(replay);
+                    follow(timeline, replay);
                     return;
                 } catch (DamageException e) {
-                    if (e.kind() != Kind.CONFLICT && !to.isAfter(Points.time(replay.reached()))) {
+                    if (e.kind() != Kind.CONFLICT && !continuesAfter(timeline, replay.reached())) {
                         hasEnded = true;
                         return;
                     }
@@ -139,8 +154,7 @@ public final class ChangeLog {
                 }
                 long last = passed;
                 bases = range.bases().stream()
-                        .filter(base ->
-                                base.after() > last && !Points.time(base.end()).isAfter(to))
+                        .filter(base -> base.after() > last && continuesAfter(timeline, base.end()))
                         .limit(1)
                         .toList();
                 noteGap(e.text()
@@ -152,7 +166,7 @@ public final class ChangeLog {
         }
     }
 
-    private void follow(Replay replay) throws DamageException, ArchiveException {
+    private void follow(TimelineId timeline, Replay replay) throws DamageException, ArchiveException {
         Listener listener = new Listener(replay.replica().store());
         replay.replica().store().listen(listener);
         while (!hasEnded) {
@@ -161,7 +175,7 @@ public final class ChangeLog {
                 return;
             }
             List<Entry> due = link.entries().stream()
-                    .takeWhile(entry -> !time(entry).isAfter(to))
+                    .takeWhile(entry -> !time(entry).isAfter(to) || window.lastAfter(timeline, entry.index()) != null)
                     .toList();
             int early = hasBegun
                     ? 0

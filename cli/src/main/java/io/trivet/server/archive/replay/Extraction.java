@@ -22,6 +22,7 @@ import io.trivet.statemachine.storage.Migration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -32,9 +33,12 @@ public final class Extraction {
     /** Retention may delete what a listing had. The next listing has the bases that have replaced it. */
     private static final int MAX_LISTINGS = 3;
 
+    /** The clocks of leaders may differ by this much, and a time is still not ambiguous. */
+    private static final Duration SKEW = Duration.ofSeconds(1);
+
     /**
      * @param time the backup is the cluster's state at this time
-     * @param bump for a restore, so that it begins above every archived revision of the cluster
+     * @param bump for a restore, so that it begins above every archived revision
      */
     public record Result(Saved saved, TimelineId timeline, Instant time, long bump) {}
 
@@ -54,7 +58,10 @@ public final class Extraction {
     /** @param wanted as for {@link Catalog#timelines(String)} */
     public Result run(@Nullable String wanted) throws ArchiveException, BackupException {
         for (int listing = 1; ; listing++) {
-            Catalog catalog = Catalog.read(session.archive().bucket());
+            Window window = goal instanceof Goal.At at
+                    ? new Window(at.time().plus(SKEW), at.time().minus(SKEW))
+                    : new Window(Instant.MAX, Instant.MIN);
+            Catalog catalog = Catalog.read(session.archive().bucket(), window);
             Timeline timeline = choose(catalog, catalog.timelines(wanted));
             Range range = Objects.requireNonNull(rangeIn(timeline));
             List<ObjectName> bases = range.bases().stream()
@@ -63,7 +70,7 @@ public final class Extraction {
             Point reached = null;
             try (Replay replay = Replay.open(session, catalog, range, bases)) {
                 try {
-                    return extract(catalog, timeline, range, replay);
+                    return extract(catalog, window, timeline, range, replay);
                 } catch (DamageException e) {
                     reached = replay.lastBefore(e);
                     throw e;
@@ -144,7 +151,7 @@ public final class Extraction {
         return nearest.refusal(goal + " cannot be restored: " + damage.text(), damage);
     }
 
-    private Result extract(Catalog catalog, Timeline timeline, Range range, Replay replay)
+    private Result extract(Catalog catalog, Window window, Timeline timeline, Range range, Replay replay)
             throws DamageException, ArchiveException, BackupException {
         Store store = replay.replica().store();
         Instant time;
@@ -153,6 +160,7 @@ public final class Extraction {
             time = Instant.ofEpochMilli(store.wallMillis());
         } else {
             advance(replay, link -> stopsInTime(link, replay.replica()));
+            requireUnambiguous(window, timeline.id(), store);
             time = goal instanceof Goal.At at ? at.time() : Points.time(Points.end(range));
         }
         if (Migration.isPartial(store.migration())) {
@@ -160,11 +168,25 @@ public final class Extraction {
                     ExitCode.BACKUP,
                     "at " + goal + ", migrate had copied only a part of etcd's keys; choose a later point");
         }
-        long bump =
-                Math.max(0, catalog.highestRevision(timeline.id().cluster()) - store.revision()) + Restore.DEFAULT_BUMP;
+        long bump = Math.max(0, catalog.highestRevision() - store.revision()) + Restore.DEFAULT_BUMP;
         Path checkpoint = replay.replica().checkpoint(version, time);
         return new Result(
                 target.save(new Checkpoint(checkpoint, replay), session.progress()), timeline.id(), time, bump);
+    }
+
+    /** No name tells which of two clocks was right, and a guess could be days off. */
+    private void requireUnambiguous(Window window, TimelineId timeline, Store store) throws ArchiveException {
+        Point earlier = window.firstUpTo(timeline, store.appliedIndex());
+        Point later = window.lastAfter(timeline, store.appliedIndex());
+        if (earlier != null || later != null) {
+            throw new ArchiveException(
+                    ExitCode.BACKUP,
+                    goal + " is ambiguous, because a leader's clock was wrong: the log reaches that time by --revision "
+                            + (earlier == null ? store.revision() : earlier.revision())
+                            + " and again around --revision "
+                            + (later == null ? store.revision() : later.revision())
+                            + "; find the revision with archive changes");
+        }
     }
 
     private interface Stop {

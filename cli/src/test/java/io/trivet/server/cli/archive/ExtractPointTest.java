@@ -64,7 +64,7 @@ class ExtractPointTest extends WithHistory {
         history.segment(6, history.point(7));
 
         assertEquals(history.digest(7), commands.digest("--latest"));
-        assertEquals(history.digest(1), commands.digest("--at " + time(6)));
+        assertEquals(history.digest(5), commands.digest("--revision 5"));
     }
 
     @Test
