@@ -35,7 +35,16 @@ public final class FileTarget implements Target {
 
     @Override
     public Saved save(Source source, Progress progress) throws BackupException {
-        try (PartFile part = PartFile.create(file)) {
+        return save(file, source, progress);
+    }
+
+    /** The same target, whose part is in another directory of the same file system. */
+    public Target through(Path directory) {
+        return (source, progress) -> save(directory.resolve("backup"), source, progress);
+    }
+
+    private Saved save(Path unfinished, Source source, Progress progress) throws BackupException {
+        try (PartFile part = PartFile.create(unfinished)) {
             Saved saved = part.write(source, progress);
             requireFree();
             part.rename(file);

@@ -77,23 +77,16 @@ public final class Archive {
     private static long copy(InputStream in, Path file, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long bytes = 0;
-        boolean isReading = false;
         try (OutputStream out = Files.newOutputStream(file)) {
-            while (true) {
-                isReading = true;
-                int count = in.readNBytes(buffer, 0, buffer.length);
-                isReading = false;
-                if (count == 0) {
-                    return bytes;
-                }
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 out.write(buffer, 0, count);
                 bytes += count;
                 progress.accept(bytes);
             }
+            return bytes;
+        } catch (AgeException | BucketException e) {
+            throw e;
         } catch (IOException e) {
-            if (isReading) {
-                throw e;
-            }
             throw new UncheckedIOException(Disk.reason(e), e);
         }
     }

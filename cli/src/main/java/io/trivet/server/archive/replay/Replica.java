@@ -42,9 +42,6 @@ final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final StoreOptions OPTIONS = new StoreOptions(64 << 20, 16 << 20, 1 << 20, 32 << 20, 512);
 
-    /** In the message of a backup or manifest with a newer format, which has no exception of its own. */
-    private static final String NEWER = "this build reads up to";
-
     private final ObjectName base;
     private final Path directory;
     private final Store store;
@@ -107,21 +104,22 @@ final class Replica implements AutoCloseable {
                 ExitCode.STORAGE,
                 OsError.FULL.caused(cause)
                         ? "the disk of " + directory
-                                + " is full; make room for twice the store, or choose another with --tmp"
+                                + " is full; make room for three times the store, or choose another with --tmp"
                         : "cannot work in " + directory + ": " + why,
                 cause);
     }
 
     /** Blames an object for a failure of the store, unless the machine has failed. */
     private static DamageException damage(ObjectName object, Path directory, StoreException e) throws ArchiveException {
-        String message = String.valueOf(e.getMessage());
-        if (e instanceof NewerFormatException || message.contains(NEWER)) {
+        if (e instanceof NewerFormatException) {
             return DamageException.newer(object, e);
         } else if (Stream.of(OsError.FULL, OsError.SHORTAGE, OsError.CORRUPT).anyMatch(error -> error.caused(e))
                 || (e.getCause() instanceof IOException && !(e instanceof DamagedException))) {
             throw diskFailure(directory, e);
         }
-        String why = message.replace(" " + directory.resolve("base"), "").replace("the backup is corrupt: ", "");
+        String why = String.valueOf(e.getMessage())
+                .replace(" " + directory.resolve("base"), "")
+                .replace("the backup is corrupt: ", "");
         return DamageException.corrupt(object, why, e);
     }
 
@@ -188,6 +186,11 @@ final class Replica implements AutoCloseable {
     Path checkpoint(String version, Instant created) throws ArchiveException {
         Path checkpoint = directory.resolve("checkpoint");
         onDisk(() -> {
+            store.flush();
+            boolean hasGarbage = true;
+            while (hasGarbage) { // or each later pass would copy it
+                hasGarbage = store.collectGarbage(Urgency.NORMAL);
+            }
             store.checkpoint(checkpoint);
             CheckpointManifest.write(checkpoint, version, created, digests);
         });

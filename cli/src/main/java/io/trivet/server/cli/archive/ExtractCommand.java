@@ -58,7 +58,7 @@ final class ExtractCommand extends ReplayCommand {
     private boolean force;
 
     @SuppressWarnings("NullAway.Init") // prepare sets it
-    private Target target;
+    private FileTarget target;
 
     @Override
     void prepare() throws BackupException {
@@ -82,7 +82,8 @@ final class ExtractCommand extends ReplayCommand {
     @Override
     void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
         Goal goal = at != null ? new Goal.At(at) : revision != null ? new Goal.Revision(revision) : new Goal.Latest();
-        Extraction.Result result = new Extraction(session, goal, target, Version.current()).run(timeline);
+        Target hidden = target.through(workDirectory(Disk.parent(file)).path());
+        Extraction.Result result = new Extraction(session, goal, hidden, Version.current()).run(timeline);
         session.progress().begin("").accept(0); // ends the last pass before the result is printed
         BackupFile backup = result.saved().backup();
         CheckpointManifest manifest = backup.manifest();

@@ -13,6 +13,7 @@ import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.ToolCommand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -39,8 +40,10 @@ abstract class ReplayCommand extends ToolCommand {
             names = "--tmp",
             paramLabel = "DIR",
             description =
-                    "the temporary directory, which needs room for twice the store; by default that of the output file, or else TMPDIR or /var/tmp")
+                    "the temporary directory, which needs room for twice the store, or three times for verify; by default that of the output file, or else TMPDIR or /var/tmp")
     private @Nullable Path temporary;
+
+    private final List<WorkDirectory> directories = new CopyOnWriteArrayList<>();
 
     /** Checks the command line, before anything is read. */
     void prepare() throws BackupException {}
@@ -49,8 +52,7 @@ abstract class ReplayCommand extends ToolCommand {
     abstract void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException;
 
     Path defaultTemporary() {
-        String variable = System.getenv("TMPDIR");
-        return Path.of(variable == null || variable.isEmpty() ? "/var/tmp" : variable);
+        return WorkDirectory.defaultParent();
     }
 
     /** Whether lines of progress would not get between those of the result. */
@@ -62,23 +64,29 @@ abstract class ReplayCommand extends ToolCommand {
     protected final void run() throws ArchiveException, BackupException, BucketException {
         prepare();
         Identities identities = identities();
+        Thread cleaner = new Thread(this::deleteDirectories, "trivet-stop");
+        Runtime.getRuntime().addShutdownHook(cleaner);
         try (Bucket bucket = location.open();
-                WorkDirectory work = WorkDirectory.create(temporary == null ? defaultTemporary() : temporary);
                 ProgressLine line = new ProgressLine(err())) {
-            Thread cleaner = new Thread(work::close, "trivet-stop");
-            Runtime.getRuntime().addShutdownHook(cleaner);
-            try {
-                run(
-                        new Session(
-                                new Archive(bucket, identities),
-                                work,
-                                showsProgress() ? line : Progress.NONE,
-                                this::note),
-                        timeline);
-            } finally {
-                dismiss(cleaner);
-            }
+            WorkDirectory work = workDirectory(temporary == null ? defaultTemporary() : temporary);
+            Progress progress = showsProgress() ? line : Progress.NONE;
+            run(new Session(new Archive(bucket, identities), work, progress, this::note), timeline);
+        } finally {
+            deleteDirectories();
+            dismiss(cleaner);
         }
+    }
+
+    /** A new one, which is deleted when the command ends, also by a signal. */
+    final WorkDirectory workDirectory(Path parent) throws ArchiveException {
+        WorkDirectory created = WorkDirectory.create(parent);
+        directories.add(created);
+        return created;
+    }
+
+    /** One thread at a time, so that the process does not exit in the middle. */
+    private synchronized void deleteDirectories() {
+        directories.forEach(WorkDirectory::close);
     }
 
     /** After Ctrl-C it never returns, or the command would report its deleted files as damage. */
