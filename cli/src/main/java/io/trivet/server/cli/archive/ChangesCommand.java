@@ -75,7 +75,7 @@ final class ChangesCommand extends ReplayCommand {
                 lines.first == 0
                         ? "no such key has changed from " + Points.text(from)
                                 + (to == null ? " to the end of the archive" : " to " + Points.text(to))
-                        : "the moment before a change is its revision minus 1; for the first: extract --revision "
+                        : "the moment before a change is its revision minus 1; for the first line: extract --revision "
                                 + (lines.first - 1) + option);
     }
 

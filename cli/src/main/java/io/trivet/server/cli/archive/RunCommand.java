@@ -114,10 +114,10 @@ final class RunCommand extends ClusterCommand {
         if (keep.strip().equalsIgnoreCase("forever")) {
             return null;
         }
-        ValueType<Duration> type = ValueType.duration("1s", "36500d");
-        Duration window = type.parse(keep);
-        if (window == null) {
-            throw misuse("--keep: " + type.refusal(keep) + "; or use forever");
+        Duration window = ValueType.duration("1s", "36500d").parse(keep);
+        if (window == null || keep.matches("(?i)[\\d\\s]+m\\s*")) { // 6m may mean months
+            throw misuse(
+                    "--keep must be forever, or a duration up to 36500d with a clear unit, such as 7d, 36h or 90min");
         }
         return window;
     }

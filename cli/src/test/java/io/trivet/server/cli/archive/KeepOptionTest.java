@@ -1,0 +1,20 @@
+package io.trivet.server.cli.archive;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code archive run --keep}, where a unit that is too small deletes the archive's history. */
+class KeepOptionTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "6m", "6M", " 6 M ", "1w"})
+    void when_theUnitIsUnclear_then_itIsRefused_andDaysAreSuggested(String keep) {
+        String noUrl = ""; // ends the command also if it accepts the duration
+        String message = Commands.trivet("archive", "run", noUrl, "--unencrypted", "--keep", keep)
+                .expect(2, "--keep", "7d", "forever")
+                .err();
+
+        assertFalse(message.contains("write 7s"), message);
+    }
+}
