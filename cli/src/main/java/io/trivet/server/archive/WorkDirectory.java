@@ -11,9 +11,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +33,28 @@ public final class WorkDirectory implements AutoCloseable {
     private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
 
     private final Path path;
-    private final FileChannel lock;
-    private final AtomicLong files = new AtomicLong();
+    private final UserPrincipal owner;
+    private FileChannel lock;
+    private long files;
 
-    private WorkDirectory(Path path, FileChannel lock) {
+    private WorkDirectory(Path path) throws IOException {
         this.path = path;
-        this.lock = lock;
+        this.owner = Files.getOwner(path);
+        this.lock = lock(path);
+    }
+
+    /** The file gets its name only when it is locked. */
+    private static FileChannel lock(Path directory) throws IOException {
+        Path unlocked = directory.resolve("unlocked");
+        FileChannel lock = Disk.createFile(unlocked, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            lock.lock();
+            Files.move(unlocked, directory.resolve(LOCK));
+            return lock;
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
     }
 
     /** Where it is without {@code --tmp}. {@code /tmp} is often in memory. */
@@ -52,12 +68,9 @@ public final class WorkDirectory implements AutoCloseable {
         try {
             Path path = Files.createTempDirectory(parent.toRealPath(), PREFIX);
             OWN.add(path);
-            FileChannel lock =
-                    Disk.createFile(path.resolve("unlocked"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            lock.lock();
-            Files.move(path.resolve("unlocked"), path.resolve(LOCK));
-            deleteAbandoned(path);
-            return new WorkDirectory(path, lock);
+            WorkDirectory work = new WorkDirectory(path);
+            work.deleteAbandoned();
+            return work;
         } catch (IOException e) {
             throw new ArchiveException(
                     Disk.hasFailed(e) ? ExitCode.STORAGE : ExitCode.CONFIGURATION,
@@ -67,13 +80,11 @@ public final class WorkDirectory implements AutoCloseable {
         }
     }
 
-    private static void deleteAbandoned(Path own) throws IOException {
-        try (DirectoryStream<Path> others = Files.newDirectoryStream(Disk.parent(own), PREFIX + "*")) {
+    private void deleteAbandoned() throws IOException {
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(Disk.parent(path), PREFIX + "*")) {
             for (Path other : others) {
                 try {
-                    if (!OWN.contains(other)
-                            && Files.isDirectory(other, LinkOption.NOFOLLOW_LINKS)
-                            && Files.getOwner(other).equals(Files.getOwner(own))) {
+                    if (!OWN.contains(other) && isOfOwner(other)) {
                         deleteIfUnlocked(other);
                     }
                 } catch (IOException e) {
@@ -81,6 +92,11 @@ public final class WorkDirectory implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private boolean isOfOwner(Path directory) throws IOException {
+        return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                && Files.getOwner(directory).equals(owner);
     }
 
     private static void deleteIfUnlocked(Path directory) throws IOException {
@@ -105,18 +121,26 @@ public final class WorkDirectory implements AutoCloseable {
         return path;
     }
 
-    /** A name that is not in use. The directory is created again if a cleaner of old files has removed it. */
-    public Path newFile() throws IOException {
-        if (lock.isOpen() && Files.notExists(path)) {
+    /** A name that is not in use. The directory and its lock are created again if a cleaner of old files has removed them. */
+    public synchronized Path newFile() throws IOException {
+        if (lock.isOpen()) {
             Disk.makeFolders(path);
+            if (!isOfOwner(path)) {
+                throw new IOException(path + " was replaced by another user; choose a private directory with --tmp");
+            } else if (Files.notExists(path.resolve(LOCK))) {
+                FileChannel removed = lock;
+                lock = lock(path);
+                removed.close();
+            }
         }
-        return path.resolve(Long.toString(files.incrementAndGet()));
+        return path.resolve(Long.toString(++files));
     }
 
     @Override
-    public void close() {
-        try (lock) {
-            for (int attempt = 1; Files.exists(path); attempt++) {
+    public synchronized void close() {
+        FileChannel held = lock;
+        try (held) {
+            for (int attempt = 1; isOfOwner(path); attempt++) {
                 try {
                     delete(path);
                 } catch (DirectoryNotEmptyException | NoSuchFileException e) {
