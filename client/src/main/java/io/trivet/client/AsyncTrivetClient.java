@@ -13,6 +13,7 @@ import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
+import io.trivet.client.http.BodyBuffer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Call.Kind;
 import io.trivet.client.http.Download;
@@ -20,6 +21,7 @@ import io.trivet.client.http.LogPageParser;
 import io.trivet.client.http.Transport;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
@@ -428,12 +430,18 @@ public final class AsyncTrivetClient {
     public CompletableFuture<LogPage> log(OptionalLong after, boolean isStale, Duration timeout) {
         Call call = new Call(Kind.READ, "GET", "/v1/log", timeout);
         after.ifPresent(index -> call.query("after", String.valueOf(index)));
-        return transport.send(isStale ? call.query("consistency", "stale") : call, AsyncTrivetClient::logPage);
+        BodyBuffer body = new BodyBuffer();
+        return download(
+                "the log",
+                isStale ? call.query("consistency", "stale") : call,
+                body::expecting,
+                timeout.dividedBy(3),
+                answer -> logPage(answer, body));
     }
 
-    private static LogPage logPage(Answer answer) {
+    private static LogPage logPage(Answer answer, BodyBuffer body) {
         try {
-            return LogPageParser.parse(ok(answer).body());
+            return LogPageParser.parse(body.bytes());
         } catch (IOException e) {
             throw new TrivetException("the log from " + answer.node() + " " + e.getMessage(), 200, "", e);
         }
@@ -473,9 +481,19 @@ public final class AsyncTrivetClient {
 
     private <T> CompletableFuture<T> backup(
             Call asked, OutputStream out, Duration patience, Function<Answer, T> result) {
-        WritableByteChannel channel = Channels.newChannel(out);
+        return download("the backup", asked, info -> out, patience, result);
+    }
+
+    /** A body may take any time, unless the node is silent for too long. */
+    private <T> CompletableFuture<T> download(
+            String what,
+            Call asked,
+            Function<ResponseInfo, OutputStream> target,
+            Duration patience,
+            Function<Answer, T> result) {
         AtomicReference<@Nullable Download> download = new AtomicReference<>();
         Call call = asked.preparedIn(patience).receiver(info -> {
+            WritableByteChannel channel = Channels.newChannel(target.apply(info));
             Download begun = new Download(transport, patience, piece -> {
                 while (piece.hasRemaining()) {
                     channel.write(piece);
@@ -489,7 +507,7 @@ public final class AsyncTrivetClient {
             ok(answer);
             return Objects.requireNonNull(download.get()).begin().handle((done, failure) -> {
                 if (failure != null) {
-                    throw new TrivetException("the backup was cut off" + Answer.reason(failure), 200, "", failure);
+                    throw new TrivetException(what + " was cut off" + Answer.reason(failure), 200, "", failure);
                 }
                 return result.apply(answer);
             });

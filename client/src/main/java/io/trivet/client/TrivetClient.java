@@ -420,7 +420,7 @@ public final class TrivetClient implements AutoCloseable {
      * @param after an index; empty for that of the node's last write
      * @param isStale whether to take what the node has, also without a quorum. Otherwise the pages up to the first without more have every
      *     write that was acknowledged before this call
-     * @param timeout for all attempts; each has a third of it to receive the page
+     * @param timeout for all attempts; a node may be silent for a third of it. A page that keeps coming may take longer
      */
     public LogPage log(OptionalLong after, boolean isStale, Duration timeout) {
         return read(async.log(after, isStale, timeout));
