@@ -10,29 +10,46 @@ import io.trivet.server.client.ClientFailure;
 import java.net.URI;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A member, over HTTP.
- *
- * @param client of this node alone
- */
-public record NodeMember(URI node, TrivetClient client) implements Member {
+/** A member, over HTTP. Thread-safe. */
+public final class NodeMember implements Member {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMember.class);
 
-    /** The one attempt gets a third. So with the default interval, a write is still stored within 15 s if a node hangs. */
+    /** A node may be silent for a third of this. So with the default interval, a write is still stored within 15 s if a node hangs. */
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     /** A node reads what is new since its last snapshot before it sends a backup. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration RECONNECT_EVERY = Duration.ofSeconds(5);
+
+    /** A node of an earlier release writes each report to its audit log. */
+    private static final Duration UNKNOWN_REPORT_EVERY = Duration.ofMinutes(1);
+
+    private final URI node;
+    private final Supplier<TrivetClient> connect;
+    private volatile TrivetClient client;
+    private volatile long reportFrom = System.nanoTime();
+    private long reconnectFrom = System.nanoTime();
+
+    /** @param connect reads the token and the certificates, and returns a client of this node alone */
+    public NodeMember(URI node, Supplier<TrivetClient> connect) {
+        this.node = node;
+        this.connect = connect;
+        this.client = connect.get();
+    }
 
     @Override
     public LogPage log(OptionalLong after, boolean isStale) throws MemberException {
         try {
             return client.log(after, isStale, TIMEOUT);
         } catch (TrivetException e) {
+            reconnectIfRefused(e);
             String sentence = ClientFailure.sentence(e);
             throw switch (e.status()) {
                 case 404 ->
@@ -46,6 +63,24 @@ public record NodeMember(URI node, TrivetClient client) implements Member {
         }
     }
 
+    /** The files of the token and the certificates may have been replaced since they were read. */
+    private synchronized void reconnectIfRefused(TrivetException failure) {
+        boolean isRefused = failure.status() == 401
+                || failure.status() == 403
+                || failure.silentNodes().values().stream().anyMatch(SSLHandshakeException.class::isInstance);
+        if (!isRefused || System.nanoTime() - reconnectFrom < 0) {
+            return;
+        }
+        reconnectFrom = System.nanoTime() + RECONNECT_EVERY.toNanos();
+        try {
+            TrivetClient refused = client;
+            client = connect.get();
+            refused.close();
+        } catch (RuntimeException e) {
+            LOG.warn("cannot renew the credentials for {}: {}", node, e.getMessage());
+        }
+    }
+
     @Override
     public Source backup() {
         return new NodeBackup(node, client, BACKUP_TIMEOUT, null);
@@ -53,8 +88,17 @@ public record NodeMember(URI node, TrivetClient client) implements Member {
 
     @Override
     public void report(String incarnation, @Nullable Duration age) {
+        if (System.nanoTime() - reportFrom < 0) {
+            return;
+        }
         client.async().reportArchive(incarnation, age, TIMEOUT).exceptionally(failure -> {
             LOG.debug("{} has missed a report: {}", node, failure.toString());
+            if (failure.getCause() instanceof TrivetException e) {
+                reconnectIfRefused(e);
+                if (e.status() == 404) {
+                    reportFrom = System.nanoTime() + UNKNOWN_REPORT_EVERY.toNanos();
+                }
+            }
             return null;
         });
     }

@@ -86,7 +86,7 @@ final class RunCommand extends ClusterCommand {
         Policy policy = new Policy(recipients(), interval, baseEvery, keep());
         List<Member> members = new ArrayList<>();
         for (URI node : endpoints.all()) {
-            members.add(new NodeMember(node, endpoints.connectTo(node)));
+            members.add(new NodeMember(node, () -> endpoints.connectTo(node)));
         }
         Bucket bucket = target.create();
         requireAccess(bucket);
