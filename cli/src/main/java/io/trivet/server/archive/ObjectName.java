@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>END is {@code INDEX.TERM.MILLIS-rREVISION-TIME}, with {@code u} for {@code r} if the revision is an upper bound. DAY keeps directories
- * small. RANDOM keeps two archivers from overwriting each other's objects. Unencrypted objects lack {@code .age}.
+ * small. RANDOM keeps two archivers from overwriting each other's objects, and begins with a fingerprint of the recipients, which readers
+ * ignore. Unencrypted objects lack {@code .age}.
  *
  * @param after the index of the entry before a segment's first. A base has no entries, so this is the index of its end
  */
@@ -40,6 +41,11 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
 
     public static ObjectName ofSegment(TimelineId timeline, long after, Point end, boolean isEncrypted) {
         return new ObjectName(timeline, after, end, HexFormat.of().toHexDigits(RANDOM.nextInt()), isEncrypted);
+    }
+
+    /** The same with a fingerprint of fewer than eight hex digits at the start of RANDOM. */
+    public ObjectName marked(String fingerprint) {
+        return new ObjectName(timeline, after, end, fingerprint + random.substring(fingerprint.length()), isEncrypted);
     }
 
     /** Null for a name that no archiver has given. */

@@ -1,10 +1,7 @@
 package io.trivet.server.archive;
 
-import io.trivet.server.archive.bucket.Bucket;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -39,18 +36,6 @@ public final class Timeline {
 
     public Timeline(TimelineId id) {
         this.id = id;
-    }
-
-    /** The timelines of the objects whose names have a prefix, which is empty or ends with a slash. Foreign objects are ignored. */
-    public static List<Timeline> list(Bucket bucket, String prefix) throws IOException {
-        Map<TimelineId, Timeline> timelines = new LinkedHashMap<>();
-        bucket.list(prefix, (text, size) -> {
-            ObjectName name = ObjectName.parse(text);
-            if (name != null) {
-                timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, size);
-            }
-        });
-        return List.copyOf(timelines.values());
     }
 
     public TimelineId id() {

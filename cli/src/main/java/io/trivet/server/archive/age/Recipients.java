@@ -3,25 +3,31 @@ package io.trivet.server.archive.age;
 import com.exceptionfactory.jagged.FileKey;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import io.trivet.statemachine.checkpoint.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Public keys, each of whose owners can decrypt. Thread-safe. */
 public final class Recipients {
     /** Leaves streams unencrypted. */
-    public static final Recipients NONE = new Recipients(List.of());
+    public static final Recipients NONE = of(List.of());
 
     /** Jagged reads only a header that fits into one chunk. */
     static final int MAX_KEYS = 100;
 
     private final List<RecipientStanzaWriter> keys;
+    private final String fingerprint;
 
-    private Recipients(List<RecipientStanzaWriter> keys) {
+    private Recipients(List<RecipientStanzaWriter> keys, String fingerprint) {
         this.keys = keys;
+        this.fingerprint = fingerprint;
     }
 
     /** @throws IllegalArgumentException when one is no public key; the message is for the operator */
@@ -35,7 +41,21 @@ public final class Recipients {
             keys.add(
                     parse(KeyText.clean(text), texts.size() == 1 ? "the recipient" : "recipient " + (keys.size() + 1)));
         }
-        return new Recipients(List.copyOf(keys));
+        return new Recipients(List.copyOf(keys), fingerprint(texts));
+    }
+
+    private static String fingerprint(List<String> texts) {
+        String all = texts.stream()
+                .map(text -> KeyText.clean(text).toLowerCase(Locale.ROOT))
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(" "));
+        return HexFormat.of().formatHex(Sha256.digest().digest(all.getBytes(StandardCharsets.UTF_8)), 0, 2);
+    }
+
+    /** Four hex digits, which are the same for the same keys in any order. */
+    public String fingerprint() {
+        return fingerprint;
     }
 
     /** No message repeats the text, which may be a secret of any kind. */

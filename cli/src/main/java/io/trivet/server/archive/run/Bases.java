@@ -35,12 +35,19 @@ final class Bases {
     /** After a failure, nodes rest so many times as long as they have worked in vain. */
     private static final int REST = 4;
 
+    /** They rest at least a time that doubles with each round of useless downloads, from the first to the longest. */
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
+
+    private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
+
     /**
      * An encrypted base.
      *
      * @param savedAt when it had come from the node
      */
     private record Ready(Session session, ObjectName name, Path file, long savedAt) {}
+
+    private record Failure(Session session, IOException cause, Duration backoff, long restUntil) {}
 
     private final List<Member> members;
     private final Follower follower;
@@ -49,8 +56,10 @@ final class Bases {
     private final Policy policy;
     private final Clocks clocks;
     private @Nullable Ready ready;
-    private @Nullable IOException failure;
-    private long restUntil;
+    private @Nullable Failure failure;
+
+    /** Whether a node has made a backup for this attempt. The client's threads set it. */
+    private volatile boolean hasDownloaded;
 
     Bases(List<Member> members, Follower follower, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
         this.members = members;
@@ -97,18 +106,25 @@ final class Bases {
 
     private Ready prepare(Session session) throws IOException {
         long begun = clocks.nanoTime();
-        if (failure != null && begun - restUntil < 0) {
-            throw failure;
+        Failure last = failure != null && failure.session() == session ? failure : null;
+        if (last != null && begun - last.restUntil() < 0) {
+            throw last.cause();
         }
+        failure = null;
+        hasDownloaded = false;
         try {
-            Ready base = fromAnyMember(session);
-            failure = null;
-            return base;
+            return fromAnyMember(session);
         } catch (IOException e) {
-            failure = e;
-            restUntil = clocks.nanoTime() + REST * clocks.since(begun).toNanos();
+            Duration backoff = hasDownloaded ? longer(last == null ? Duration.ZERO : last.backoff()) : Duration.ZERO;
+            long rest = Math.max(backoff.toNanos(), REST * clocks.since(begun).toNanos());
+            failure = new Failure(session, e, backoff, clocks.nanoTime() + rest);
             throw e;
         }
+    }
+
+    private static Duration longer(Duration backoff) {
+        Duration doubled = backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2);
+        return doubled.compareTo(LONGEST_BACKOFF) < 0 ? doubled : LONGEST_BACKOFF;
     }
 
     private Ready fromAnyMember(Session session) throws IOException {
@@ -159,7 +175,7 @@ final class Bases {
             throw e;
         }
         Point end = new Point(stamp, manifest.revision(), true, time);
-        return new Ready(session, ObjectName.ofBase(session.id(), end, policy.encrypts()), file, savedAt);
+        return new Ready(session, policy.base(session.id(), end), file, savedAt);
     }
 
     /** Ends a download while there is still room for a second copy. */
@@ -167,7 +183,7 @@ final class Bases {
         return new Source() {
             @Override
             public void writeTo(OutputStream out) throws IOException, BackupException {
-                source.writeTo(new SpaceCheck(out, work.path()));
+                source.writeTo(new SpaceCheck(out));
             }
 
             @Override
@@ -182,24 +198,23 @@ final class Bases {
         };
     }
 
-    private static final class SpaceCheck extends FilterOutputStream {
+    private final class SpaceCheck extends FilterOutputStream {
         private static final long STEP_BYTES = 16 << 20;
 
-        private final Path directory;
         private long written;
         private long allowed;
 
-        SpaceCheck(OutputStream out, Path directory) {
+        SpaceCheck(OutputStream out) {
             super(out);
-            this.directory = directory;
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
+            hasDownloaded = true;
             written += length;
             if (written > allowed) {
                 allowed = written + STEP_BYTES;
-                FreeSpace.require(directory, allowed + STEP_BYTES);
+                FreeSpace.require(work.path(), allowed + STEP_BYTES);
             }
             out.write(bytes, offset, length);
         }

@@ -3,14 +3,12 @@ package io.trivet.server.archive.run;
 import io.trivet.client.admin.LogPage;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
-import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -191,50 +189,35 @@ final class Follower {
         if (old != null) {
             old.finish();
         }
-        Stamp position = previous(head);
-        Session session;
-        if (old != null && isOf(old.session().id(), head) && !isRolledBack) {
-            session = old.session();
-            session.skipTo(position.index());
+        if (old == null || !isOf(old.session().id(), head)) {
+            writer = resume(new TimelineId(head.cluster(), head.incarnation(), 1), head);
+        } else if (isRolledBack) {
+            TimelineId lost = old.session().id();
+            writer = resume(lost.next(), head);
+            LOG.warn("the cluster lacks writes that are archived in {}; were its nodes rolled back?", lost);
+        } else {
+            old.session().skipTo(previous(head).index());
+            writer = new LogWriter(old.session(), previous(head), spool, work, policy, clocks);
             LOG.warn(
                     "no member has the log after index {} any more, so the archive has a gap until the next base",
                     old.position().index());
-        } else {
-            Timeline timeline = timeline(
-                    head,
-                    old != null && isOf(old.session().id(), head)
-                            ? old.session().id()
-                            : null);
-            Point end = timeline.end();
-            position = end == null ? position : end.stamp();
-            session = new Session(timeline, position.index(), clocks);
-            LOG.info(
-                    "{} the timeline {} in {}, after index {}",
-                    end == null ? "beginning" : "resuming",
-                    timeline.id(),
-                    bucket,
-                    position.index());
         }
-        writer = new LogWriter(session, position, spool, work, policy, clocks);
         brokenSince = null;
         isRolledBack = false;
     }
 
-    /**
-     * The newest timeline of the cluster's incarnation, or a new one.
-     *
-     * @param lost a timeline whose last entries the cluster lacks, or null
-     */
-    private Timeline timeline(LogPage head, @Nullable TimelineId lost) throws IOException {
-        TimelineId least = lost == null ? new TimelineId(head.cluster(), head.incarnation(), 1) : lost.next();
-        List<Timeline> listed = Timeline.list(bucket, TimelineId.prefix(head.cluster()));
-        if (lost != null) {
-            LOG.warn("the cluster lacks writes that are archived in {}; were its nodes rolled back?", lost);
-        }
-        return listed.stream()
-                .filter(timeline -> isOf(timeline.id(), head) && timeline.id().number() >= least.number())
-                .max(Comparator.comparingInt(timeline -> timeline.id().number()))
-                .orElseGet(() -> new Timeline(least));
+    private LogWriter resume(TimelineId least, LogPage head) throws IOException {
+        Resumption found = Resumption.find(bucket, least, policy);
+        Point end = found.end();
+        Stamp position = end == null ? previous(head) : end.stamp();
+        LOG.info(
+                "{} the timeline {} in {}, after index {}",
+                end == null ? "beginning" : "resuming",
+                found.timeline().id(),
+                bucket,
+                position.index());
+        Session session = new Session(found.timeline(), position.index(), clocks);
+        return new LogWriter(session, position, spool, work, policy, clocks);
     }
 
     /** Takes the last page, and hands all to the spool. No step may be running. */

@@ -5,6 +5,7 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.time.Instant;
@@ -61,7 +62,7 @@ final class LogWriter {
         List<Entry> entries = page.entries().stream()
                 .map(entry -> new Entry(entry.index(), entry.term(), entry.writes()))
                 .toList();
-        Stamp last = entries.isEmpty() ? position : Stamp.of(entries.get(entries.size() - 1));
+        Stamp last = entries.isEmpty() ? position : stamp(entries.get(entries.size() - 1));
         Instant proposed = Instant.ofEpochMilli(last.wallMillis());
         Instant time = completeUntil != null && completeUntil.isAfter(proposed) ? completeUntil : proposed;
         Point end = new Point(last, page.revision(), page.isExact(), time);
@@ -77,6 +78,15 @@ final class LogWriter {
         }
         position = last;
         scanned = Math.max(last.index(), page.last());
+    }
+
+    private static Stamp stamp(Entry entry) throws IOException {
+        try {
+            return Stamp.of(entry);
+        } catch (NewerFormatException e) {
+            throw new IOException(
+                    "the entry at index " + entry.index() + " is of a later release; upgrade the archiver", e);
+        }
     }
 
     /** While an upload waits, a segment grows until it is full. So a long outage leaves few files. */

@@ -20,7 +20,7 @@ final class OpenSegment {
 
     private final Path file;
     private final Stamp previous;
-    private final boolean isEncrypted;
+    private final Policy policy;
     private final OutputStream out;
     private final SegmentWriter writer;
     private Point end;
@@ -31,7 +31,7 @@ final class OpenSegment {
         this.file = file;
         this.previous = previous;
         this.end = end;
-        this.isEncrypted = policy.encrypts();
+        this.policy = policy;
         this.out = Files.newOutputStream(file);
         try {
             this.writer = new SegmentWriter(policy.recipients().encrypt(out), previous);
@@ -60,7 +60,7 @@ final class OpenSegment {
     }
 
     void finish(Session session, Spool spool) throws IOException {
-        ObjectName name = ObjectName.ofSegment(session.id(), previous.index(), end, isEncrypted);
+        ObjectName name = policy.segment(session.id(), previous.index(), end);
         writer.finish(name);
         spool.add(session, name, file);
     }

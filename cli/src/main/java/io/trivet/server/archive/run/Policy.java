@@ -1,5 +1,8 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.age.Recipients;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,16 @@ public record Policy(
         Duration baseEvery,
         @Nullable Duration keep) {
 
-    boolean encrypts() {
-        return !recipients.isEmpty();
+    ObjectName base(TimelineId timeline, Point end) {
+        return ObjectName.ofBase(timeline, end, !recipients.isEmpty()).marked(recipients.fingerprint());
+    }
+
+    ObjectName segment(TimelineId timeline, long after, Point end) {
+        return ObjectName.ofSegment(timeline, after, end, !recipients.isEmpty()).marked(recipients.fingerprint());
+    }
+
+    /** Whether an object is for these recipients. Others do not make the archive complete, because their keys may be lost. */
+    boolean owns(ObjectName name) {
+        return name.random().startsWith(recipients.fingerprint());
     }
 }

@@ -114,7 +114,9 @@ final class Retention {
                     refusal = e;
                 }
             }
-            kept.add(name, bytes);
+            if (policy.owns(name)) {
+                kept.add(name, bytes);
+            }
         }
 
         private void finish(String prefix) {

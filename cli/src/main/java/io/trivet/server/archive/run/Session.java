@@ -13,7 +13,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the archiver knows of the timeline that it writes. Thread-safe. */
+/** What the archiver knows of the timeline that it writes, by the objects that it {@linkplain Policy#owns owns}. Thread-safe. */
 final class Session {
     /** Replaying more log than this, and than the base has, takes longer than a new base is worth. */
     private static final long LOG_BYTES_PER_BASE = 1L << 30;
@@ -32,6 +32,7 @@ final class Session {
     private final NavigableMap<Long, Long> caughtUp = new TreeMap<>();
 
     private @Nullable Long completeAt;
+    private @Nullable Long baseAt;
     private long confirmedAt;
 
     /** The uploads since a listing began, which it may miss. Null between listings. */
@@ -74,6 +75,9 @@ final class Session {
     synchronized void uploaded(ObjectName name, long bytes) {
         timeline.add(name, bytes);
         stored = Math.max(stored, name.end().index());
+        if (name.isBase()) {
+            baseAt = clocks.nanoTime();
+        }
         if (unlisted != null) {
             unlisted.put(name, bytes);
         }
@@ -101,7 +105,9 @@ final class Session {
         }
         List<ObjectName> bases = timeline.bases();
         Point newest = bases.get(bases.size() - 1).end();
-        boolean isOld = Duration.between(newest.time(), clocks.now()).abs().compareTo(every) >= 0;
+        // A name has a node's time. If the clocks differ, a base looks old at once.
+        boolean isOld = Duration.between(newest.time(), clocks.now()).abs().compareTo(every) >= 0
+                && (baseAt == null || clocks.hasPassed(every, baseAt));
         boolean isFar = timeline.logBytesSinceBase() > Math.max(LOG_BYTES_PER_BASE, timeline.newestBaseBytes());
         return newest.index() < stored && (isOld || isFar);
     }

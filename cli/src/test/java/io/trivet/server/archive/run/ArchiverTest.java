@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Segment;
-import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Recipients;
 import io.trivet.statemachine.command.Entry;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -35,19 +35,23 @@ class ArchiverTest {
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Policy POLICY = new Policy(Recipients.NONE, INTERVAL, Duration.ofDays(1), null);
 
+    private static final String KEY = "age1emqwhc24m27vq6q6jvaupqt7jaflwr0jcf3zhzuhsn2lnkq2xqhq70wcv2";
+    private static final String OTHER_KEY = "age1eaqtp45m6fecrqxy8ryhyztswfaftd2lszeruhh6lkagcx4ngplssygwd8";
+
     @TempDir
     Path directory;
 
     private final MemoryBucket bucket = new MemoryBucket();
     private PlayedCluster cluster;
     private WorkDirectory work;
+    private Policy policy = POLICY;
     private Parts archiver;
 
     private final class Parts {
         final List<Member> members = List.copyOf(cluster.nodes);
         final Spool spool = new Spool(bucket);
-        final Follower follower = new Follower(members, bucket, spool, work, POLICY, cluster);
-        final Bases bases = new Bases(members, follower, bucket, work, POLICY, cluster);
+        final Follower follower = new Follower(members, bucket, spool, work, policy, cluster);
+        final Bases bases = new Bases(members, follower, bucket, work, policy, cluster);
 
         void run(Duration time) {
             for (long i = 0; i < time.dividedBy(TICK); i++) {
@@ -88,7 +92,7 @@ class ArchiverTest {
 
     /** Such as {@code aa-1 1..4 7..9}, by indexes. */
     private List<String> ranges() throws IOException {
-        return Timeline.list(bucket, "").stream()
+        return bucket.timelines("").stream()
                 .map(timeline ->
                         timeline.id().incarnation() + "-" + timeline.id().number()
                                 + timeline.ranges().stream()
@@ -341,7 +345,7 @@ class ArchiverTest {
         };
         settle();
         assertEquals(List.of("aa-1 1..3", "aa-2 2..2"), ranges());
-        assertEquals(1, Timeline.list(bucket, "shop/aa-1/").get(0).bases().size());
+        assertEquals(1, bucket.timelines("shop/aa-1/").get(0).bases().size());
     }
 
     @Test
@@ -377,8 +381,69 @@ class ArchiverTest {
         cluster.put("one");
         settle();
         bucket.objects.clear();
-        new Retention(archiver.follower::session, bucket, POLICY, cluster).step();
+        new Retention(archiver.follower::session, bucket, policy, cluster).step();
         settle();
         assertEquals(List.of("aa-1 2..2"), ranges());
+    }
+
+    private void restartWith(String... keys) {
+        policy = new Policy(Recipients.of(List.of(keys)), INTERVAL, POLICY.baseEvery(), null);
+        archiver = new Parts();
+    }
+
+    @Test
+    void when_theRecipientsChange_then_theArchiveIsNotCompleteUntilTheyHaveABase() throws IOException {
+        restartWith(KEY);
+        settle();
+        restartWith(OTHER_KEY, KEY);
+        cluster.put("for both keys");
+        archiver.follower.step();
+        archiver.follower.step();
+        archiver.spool.step();
+        new Retention(archiver.follower::session, bucket, policy, cluster).step();
+        assertNull(archiver.age());
+
+        restartWith(OTHER_KEY, KEY);
+        settle();
+        assertEquals(2, cluster.backups);
+        assertEquals(Duration.ZERO, archiver.age());
+        assertEquals(List.of("aa-1 1..2"), ranges());
+
+        restartWith(KEY.toUpperCase(Locale.ROOT), " " + OTHER_KEY);
+        settle();
+        assertEquals(2, cluster.backups, "these are the same keys");
+    }
+
+    @Test
+    void when_theClocksDifferByDays_then_aBaseIsNotDueAfterEachWrite() {
+        cluster.skew = Duration.ofDays(2);
+        for (int i = 0; i < 3; i++) {
+            cluster.put("value");
+            settle();
+        }
+        assertEquals(1, cluster.backups);
+    }
+
+    @Test
+    void when_eachBaseFails_then_nodesAreAskedEverMoreRarely() {
+        cluster.sendsGarbage = true;
+        archiver.run(Duration.ofMinutes(1));
+        assertTrue(cluster.backups <= 6 * cluster.nodes.size(), cluster.backups + " backups");
+
+        cluster.sendsGarbage = false;
+        cluster.pass(Duration.ofMinutes(10));
+        settle();
+        assertEquals(Duration.ZERO, archiver.age());
+    }
+
+    @Test
+    void when_anEntryIsOfALaterRelease_then_theArchiverAsksForAnUpgrade_andReportsNoProgress() {
+        settle();
+        cluster.put("of a later release");
+        cluster.isOfLaterRelease = true;
+        IOException failure = assertThrows(IOException.class, archiver.follower::step);
+        assertTrue(failure.getMessage().endsWith("upgrade the archiver"), failure.getMessage());
+        settle();
+        assertTrue(archiver.age().toSeconds() >= 15);
     }
 }

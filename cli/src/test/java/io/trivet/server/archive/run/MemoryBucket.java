@@ -1,5 +1,8 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
 import java.io.ByteArrayInputStream;
@@ -7,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,6 +22,17 @@ final class MemoryBucket implements Bucket {
     boolean isWriteOnce;
     int calls;
     Runnable afterListing = () -> {};
+
+    List<Timeline> timelines(String prefix) throws IOException {
+        Map<TimelineId, Timeline> timelines = new LinkedHashMap<>();
+        list(prefix, (text, size) -> {
+            ObjectName name = ObjectName.parse(text);
+            if (name != null) {
+                timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, size);
+            }
+        });
+        return List.copyOf(timelines.values());
+    }
 
     private void call() throws BucketException {
         calls++;

@@ -35,6 +35,8 @@ final class PlayedCluster implements Clocks {
     final List<Entry> entries = new ArrayList<>();
     String incarnation = "aa";
     boolean hasQuorum = true;
+    boolean sendsGarbage;
+    boolean isOfLaterRelease;
     int backups;
     Runnable beforeBackup = () -> {};
 
@@ -91,6 +93,10 @@ final class PlayedCluster implements Clocks {
         lastIndex = index;
     }
 
+    private ByteBuffer sent(Entry entry) {
+        return isOfLaterRelease ? ByteBuffer.wrap(new byte[] {Byte.MAX_VALUE, 1}) : entry.data();
+    }
+
     final class Node implements Member {
         boolean isDown;
         private long compacted;
@@ -122,7 +128,7 @@ final class PlayedCluster implements Clocks {
                     time,
                     isKnown ? new LogPage.Previous(stamp.index(), stamp.term(), stamp.wallMillis()) : null,
                     entries.subList(first, end).stream()
-                            .map(entry -> new LogPage.Entry(entry.index(), entry.term(), entry.data()))
+                            .map(entry -> new LogPage.Entry(entry.index(), entry.term(), sent(entry)))
                             .toList(),
                     hasMore ? entries.get(end - 1).index() : lastIndex,
                     hasMore,
@@ -135,6 +141,11 @@ final class PlayedCluster implements Clocks {
             return new Source() {
                 @Override
                 public void writeTo(OutputStream out) throws IOException {
+                    if (sendsGarbage) {
+                        backups++;
+                        out.write(new byte[100]);
+                        return;
+                    }
                     beforeBackup.run();
                     Path own = Files.createDirectory(directory.resolve("backup-" + ++backups));
                     try (Store store =

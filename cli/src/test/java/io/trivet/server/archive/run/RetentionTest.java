@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class RetentionTest {
     private static final TimelineId OWN = new TimelineId("shop", "aa", 1);
     private static final Duration WEEK = Duration.ofDays(7);
+    private static final Policy POLICY = new Policy(Recipients.NONE, WEEK, WEEK, null);
 
     private final MemoryBucket bucket = new MemoryBucket();
 
@@ -31,10 +32,10 @@ class RetentionTest {
 
     private void fill(TimelineId timeline, int lastDay, int... bases) {
         for (int day : bases) {
-            store(ObjectName.ofBase(timeline, point(day), true));
+            store(POLICY.base(timeline, point(day)));
         }
         for (int day = bases[0]; day < lastDay; day++) {
-            store(ObjectName.ofSegment(timeline, day, point(day + 1), true));
+            store(POLICY.segment(timeline, day, point(day + 1)));
         }
     }
 
@@ -43,7 +44,7 @@ class RetentionTest {
     }
 
     private Timeline listed() throws IOException {
-        return Timeline.list(bucket, OWN.prefix()).get(0);
+        return bucket.timelines(OWN.prefix()).get(0);
     }
 
     private Session session(int today) throws IOException {
