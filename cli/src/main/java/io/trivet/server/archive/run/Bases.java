@@ -133,12 +133,13 @@ final class Bases {
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get((first + i) % members.size());
             Path plain = work.newFile();
+            Instant asked = clocks.now();
             try {
                 Saved saved = serves(member, session)
                         ? new FileTarget(plain, true).save(within(member.backup()), Progress.NONE)
                         : null;
                 if (saved != null && serves(member, session)) {
-                    return encrypt(session, saved);
+                    return encrypt(session, saved, asked);
                 }
                 failures.add(member + " is of another cluster");
             } catch (MemberException e) {
@@ -160,12 +161,13 @@ final class Bases {
         return Follower.isOf(session.id(), member.log(OptionalLong.empty(), true));
     }
 
-    private Ready encrypt(Session session, Saved saved) throws IOException {
+    /** @param asked the backup has every write that was acknowledged before this time */
+    private Ready encrypt(Session session, Saved saved, Instant asked) throws IOException {
         long savedAt = clocks.nanoTime();
         CheckpointManifest manifest = saved.backup().manifest();
         Stamp stamp = new Stamp(manifest.index(), manifest.term(), saved.wallMillis());
-        Instant created = manifest.created().isBefore(clocks.now()) ? manifest.created() : clocks.now();
-        Instant time = Instant.ofEpochMilli(Math.max(created.toEpochMilli(), stamp.wallMillis()));
+        Instant complete = manifest.created().isBefore(asked) ? manifest.created() : asked; // one clock may be ahead
+        Instant time = Instant.ofEpochMilli(Math.max(complete.toEpochMilli(), stamp.wallMillis()));
         Path file = work.newFile();
         try (OutputStream raw = Files.newOutputStream(file);
                 OutputStream out = policy.recipients().encrypt(raw)) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -360,6 +361,17 @@ class ArchiverTest {
         assertNull(archiver.age());
         archiver.bases.step();
         assertEquals(List.of("aa-1 2..2"), ranges());
+    }
+
+    /** The manifest is dated after the checkpoint, and lacks what is written in between. */
+    @Test
+    void when_aBaseTakesLong_then_itsTimeIsThatOfTheRequest() throws IOException {
+        archiver.follower.step();
+        Instant asked = cluster.now();
+        cluster.beforeBackup = () -> cluster.pass(Duration.ofMinutes(1));
+        archiver.bases.step();
+        settle();
+        assertEquals(asked, ObjectName.parse(bucket.objects.firstKey()).end().time());
     }
 
     @Test
