@@ -12,6 +12,7 @@ public enum FileKind {
     ETCD_V2("is a file of etcd v2, whose keys Trivet does not have; the data of etcd 3 is in member/snap/db"),
     ETCD_LOG("is a log of etcd; its data is in member/snap/db"),
     COMPRESSED("is compressed; unpack it first"),
+    ENCRYPTED("is encrypted; decrypt it first with age -d"),
     OTHER("");
 
     /** So many tell the kind. */
@@ -40,6 +41,8 @@ public enum FileKind {
             return TRIVET;
         } else if (PACKED.matcher(text).lookingAt()) {
             return COMPRESSED;
+        } else if (text.startsWith("age-encryption.org/")) {
+            return ENCRYPTED;
         } else if (EtcdFile.isOne(head)) {
             return ETCD;
         } else if (V2.matcher(text).lookingAt()) {

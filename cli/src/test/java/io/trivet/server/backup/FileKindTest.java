@@ -8,6 +8,7 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -43,6 +44,9 @@ class FileKindTest {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         new GZIPOutputStream(packed).close();
         assertEquals("file is compressed; unpack it first", refusal(packed.toByteArray()));
+        assertEquals(
+                "file is encrypted; decrypt it first with age -d",
+                refusal("age-encryption.org/v1\n".getBytes(StandardCharsets.US_ASCII)));
 
         Path snap = Files.createDirectories(folder.resolve("etcd/member/snap"));
         assertTrue(refusal(folder.resolve("etcd")).startsWith("etcd is a directory of etcd v2"));

@@ -117,7 +117,8 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
                     "InvalidRegionName" ->
                 refused(server + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
             case "AccessDenied" ->
-                refused("access is denied to " + credentials + "; this needs " + action.needs + said);
+                refused("access is denied to the credentials of " + credentials + "; this needs " + action.needs
+                        + said);
             default -> {
                 if (!isRefusal(response)) {
                     yield new Cause(Kind.UNAVAILABLE, server + " has failed" + said);

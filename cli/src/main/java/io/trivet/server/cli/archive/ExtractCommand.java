@@ -66,6 +66,8 @@ final class ExtractCommand extends ReplayCommand {
             throw misuse("name the point with exactly one of --at TIME, --revision N and --latest");
         } else if (file.toString().equals("-") || Files.isDirectory(file)) {
             throw misuse("FILE must name a file, not a directory or standard output");
+        } else if (isIdentity(file)) {
+            throw misuse("FILE is a private key; name another file for the backup");
         } else if (!Files.isDirectory(Disk.parent(file))) {
             throw misuse("there is no directory " + Disk.parent(file));
         } else if (!Files.isWritable(Disk.parent(file))) {

@@ -51,7 +51,7 @@ final class ListCommand extends ToolCommand {
     private void describe(Timeline timeline) {
         int bases = timeline.bases().size();
         printf(
-                "timeline %s: %s, %d %s, ends %s%n",
+                "timeline %s: %s, %d %s, last write %s%n",
                 timeline.id(),
                 Sizes.format(timeline.bytes()),
                 bases,

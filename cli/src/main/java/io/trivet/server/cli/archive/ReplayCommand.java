@@ -11,6 +11,8 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.ToolCommand;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,6 +46,17 @@ abstract class ReplayCommand extends ToolCommand {
     private @Nullable Path temporary;
 
     private final List<WorkDirectory> directories = new CopyOnWriteArrayList<>();
+
+    /** Whether a file is one of {@code --identity}. */
+    final boolean isIdentity(Path file) {
+        return identityFiles.stream().anyMatch(identity -> {
+            try {
+                return Files.isSameFile(identity, file);
+            } catch (IOException e) {
+                return false; // one of them does not exist
+            }
+        });
+    }
 
     /** Checks the command line, before anything is read. */
     void prepare() throws BackupException {}

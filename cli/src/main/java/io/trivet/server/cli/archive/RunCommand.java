@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -63,9 +64,8 @@ final class RunCommand extends ClusterCommand {
     @Option(
             names = "--base-every",
             paramLabel = "DURATION",
-            converter = FlagConverter.LockTime.class,
             description = "how often a base backup is stored, if there are writes; by default 24h")
-    private Duration baseEvery = Duration.ofDays(1);
+    private String baseEvery = "24h";
 
     @Option(
             names = "--keep",
@@ -83,7 +83,7 @@ final class RunCommand extends ClusterCommand {
     @Override
     protected void run() throws ArchiveException, ConfigException, IOException {
         Journal.install();
-        Policy policy = new Policy(recipients(), interval, baseEvery, keep());
+        Policy policy = new Policy(recipients(), interval, duration(baseEvery, "--base-every must be"), keep());
         List<Member> members = new ArrayList<>();
         for (URI node : endpoints.all()) {
             members.add(new NodeMember(node, () -> endpoints.connectTo(node)));
@@ -111,21 +111,26 @@ final class RunCommand extends ClusterCommand {
     }
 
     private @Nullable Duration keep() {
-        if (keep.strip().equalsIgnoreCase("forever")) {
-            return null;
+        return keep.strip().equalsIgnoreCase("forever") ? null : duration(keep, "--keep must be forever, or");
+    }
+
+    /** The usual advice for a bare number is to make it seconds. Here days are meant, and 6m may mean months. */
+    private Duration duration(String text, String demand) {
+        Duration duration = ValueType.duration("1s", "36500d").parse(text);
+        if (duration == null || text.matches("(?i)[\\d\\s]+m\\s*")) {
+            throw misuse(demand + " a duration from 1s to 36500d with a clear unit, such as 7d, 36h or 90min");
         }
-        Duration window = ValueType.duration("1s", "36500d").parse(keep);
-        if (window == null || keep.matches("(?i)[\\d\\s]+m\\s*")) { // 6m may mean months
-            throw misuse(
-                    "--keep must be forever, or a duration up to 36500d with a clear unit, such as 7d, 36h or 90min");
-        }
-        return window;
+        return duration;
     }
 
     /** A mistake in the URL or the credentials ends the command at once. A target that is down is waited for. */
     private static void requireAccess(Bucket bucket) throws IOException {
         try {
-            bucket.list("=/", (name, bytes) -> {}); // no cluster has this prefix
+            bucket.list("", (name, bytes) -> {
+                throw new CancellationException(); // one is enough
+            });
+        } catch (CancellationException e) {
+            return;
         } catch (BucketException e) {
             if (e.kind() != BucketException.Kind.UNAVAILABLE) {
                 throw e;

@@ -131,6 +131,8 @@ final class Times {
             return "does not tell the day from the month; begin with the year, as in '2026-12-31 14:05 UTC'";
         } else if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
             return "has no time of day and no zone; write '" + text + " 00:00 UTC', for example";
+        } else if (text.matches("(?i)now|latest")) {
+            return "is later than any archive; extract takes --latest for its end";
         } else if (text.matches("@?\\d{9,}")) {
             return "is no time; seconds since 1970 are written as @1767189900";
         }

@@ -48,7 +48,7 @@ class ArchiveListTest {
                 .replace("1970-01-01T00:00:", "");
 
         assertEquals("""
-                timeline shop/abc-1: 2.0 KiB, 2 bases, ends AGE ago
+                timeline shop/abc-1: 2.0 KiB, 2 bases, last write AGE ago
                   restorable: 10.000Z (revision 20) to 20.000Z (revision at most 40)
                   gap: the log after index 20 is missing, so nothing can be restored after 20.000Z (revision at most 40) \
                 and before 30.000Z (revision 60)

@@ -8,6 +8,7 @@ import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
@@ -38,6 +39,15 @@ class ExtractedFileTest extends WithHistory {
         }
         created.removeIf(name -> name.startsWith(".trivet-archive-"));
         assertEquals(List.of("out.trivet"), created);
+    }
+
+    @Test
+    void when_theOutputIsTheKey_then_evenForceKeepsIt() throws Exception {
+        Path key = Files.writeString(commands.directory.resolve("own-key.txt"), "irreplaceable");
+        String url = commands.archive.toString();
+        Commands.trivet("archive", "extract", url, key.toString(), "--latest", "--force", "--identity", key.toString())
+                .expect(2, "FILE is a private key");
+        assertEquals("irreplaceable", Files.readString(key));
     }
 
     @Test

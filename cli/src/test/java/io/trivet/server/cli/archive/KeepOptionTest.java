@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code archive run --keep}, where a unit that is too small deletes the archive's history. */
+/** Durations of {@code archive run}, where a unit that is too small deletes the archive's history, or burdens the nodes. */
 class KeepOptionTest {
     @ParameterizedTest
     @ValueSource(strings = {"7", "6m", "6M", " 6 M ", "1w"})
@@ -16,5 +16,12 @@ class KeepOptionTest {
                 .err();
 
         assertFalse(message.contains("write 7s"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"24", "1M"})
+    void when_theUnitOfBaseEveryIsUnclear_then_secondsAreNotSuggested(String every) {
+        Commands.trivet("archive", "run", "", "--unencrypted", "--base-every", every)
+                .expect(2, "--base-every", "36h");
     }
 }
