@@ -43,6 +43,8 @@ enum Sabotage {
     DEPARTED_HOLDERS(DepartedHolders.class, "io.trivet.server.service.LockService", named("releaseUnwanted")),
     VOTES_TOO_EARLY(VotesTooEarly.class, "io.trivet.server.raft.repair.RepairPlan", named("silentVoters")),
     UNNOTICED_LOSS(UnnoticedLoss.class, "io.trivet.server.raft.repair.Inspection", named("proofOfLoss")),
+    UNARCHIVED_ENTRY(UnarchivedEntry.class, "io.trivet.client.admin.LogPage", isConstructor()),
+    DIFFERENT_ARCHIVE(DifferentArchive.class, "io.trivet.client.admin.LogPage$Entry", isConstructor()),
     DIFFERENT_REPLICA(DifferentReplica.class, "io.trivet.statemachine.ApplyBatch", named("put"));
 
     private final Class<?> advice;

@@ -80,9 +80,18 @@ public final class Torture implements ToolCommand {
     boolean etcd;
 
     @Option(
+            names = "--archive",
+            description = "trivet archive runs with faults of its own, and its extracts are compared with the cluster")
+    boolean archive;
+
+    @Option(names = "--no-archive", description = "leaves that out of --everything")
+    private boolean noArchive;
+
+    @Option(
             names = "--everything",
-            description = "all of these three, one observer more, etcd's compaction, member changes and restarts in a"
-                    + " quiet moment. The run fails unless it has used each")
+            description =
+                    "TLS, tokens, etcd's API and the archive, one observer more, etcd's compaction, member changes and restarts in a"
+                            + " quiet moment. The run fails unless it has used each")
     boolean everything;
 
     @Option(names = "--after", paramLabel = RESTORE + "|" + TAKEOVER, description = "the same after one of these")
@@ -133,6 +142,7 @@ public final class Torture implements ToolCommand {
         tls |= everything;
         tokens |= everything;
         etcd |= everything;
+        archive = (archive || everything) && !noArchive;
         if (observers < 0) {
             observers = everything ? 1 : 0;
         }
@@ -170,6 +180,16 @@ public final class Torture implements ToolCommand {
         };
     }
 
+    /** Whether the prelude ends with another incarnation of the cluster. */
+    boolean hasSuccessor() {
+        return !after.isEmpty();
+    }
+
+    /** Whether the nodes begin with an earlier release, which may not serve its log. */
+    boolean upgrades() {
+        return upgradeFrom != null;
+    }
+
     /** What a client draws its steps from. */
     Random random(int client) {
         return new Random(seed * 1_000_003L + client);
@@ -185,9 +205,12 @@ public final class Torture implements ToolCommand {
 
     private String features() {
         if (!everything) {
-            return (tls ? " --tls" : "") + (tokens ? " --tokens" : "") + (etcd ? " --etcd" : "");
+            return (tls ? " --tls" : "")
+                    + (tokens ? " --tokens" : "")
+                    + (etcd ? " --etcd" : "")
+                    + (archive ? " --archive" : "");
         }
-        return " --everything" + (after.isEmpty() ? "" : " --after " + after)
+        return " --everything" + (archive ? "" : " --no-archive") + (after.isEmpty() ? "" : " --after " + after)
                 + (upgradeFrom == null ? "" : " --upgrade-from " + upgradeFrom) + (holdLevel ? " --hold-level" : "");
     }
 }

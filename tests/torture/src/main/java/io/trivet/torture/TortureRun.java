@@ -2,6 +2,7 @@ package io.trivet.torture;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.LeaderWatch.LeaderSpan;
+import io.trivet.torture.archive.Archiving;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -14,6 +15,7 @@ import io.trivet.torture.fault.FaultEvent;
 import io.trivet.torture.fault.FaultPlan;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.fault.choice.FaultChoice;
+import io.trivet.torture.fault.disk.OlderCopy;
 import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.history.History;
@@ -69,6 +71,9 @@ final class TortureRun {
     /** The last quiet moment lasts this part of the run. */
     private static final int QUIET_PART = 4;
 
+    /** Draws the archiver's faults, as a client's number draws its steps. */
+    private static final int ARCHIVER = 8000;
+
     /** Begin the keys that change also without a recorded call. */
     private static final List<String> UNRECORDED =
             List.of(MultiKeyClient.FILLER, ExpiringClient.PREFIX, LockClient.PREFIX, FaultRunner.KEYS);
@@ -80,6 +85,7 @@ final class TortureRun {
     private final Map<String, List<String>> checks = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
+    private Optional<Archiving> archiving = Optional.empty();
 
     TortureRun(Torture options, PrintStream out) {
         this.options = options;
@@ -105,7 +111,18 @@ final class TortureRun {
             cluster.startAll();
             cluster.awaitReady(START);
             observe(cluster);
-            result = torture(cluster, plan, faults.notRun());
+            if (options.archive) {
+                Path folder = options.report().resolve("archive");
+                archiving = Optional.of(new Archiving(cluster, folder, options.length, options.random(ARCHIVER)));
+            }
+            try {
+                if (!options.upgrades()) {
+                    archiving.ifPresent(Archiving::awaitBase);
+                }
+                result = torture(cluster, plan, faults.notRun());
+            } finally {
+                archiving.ifPresent(Archiving::close);
+            }
         }
         Files.writeString(options.report().resolve("summary.txt"), Summary.of(result));
         page(result).write(options.report().resolve("report.html"));
@@ -172,6 +189,7 @@ final class TortureRun {
                         () -> history.acknowledged() >= FIRST_WRITES
                                 && load.compactor().compactions() > 0);
                 load.slowDuring(() -> first.play(cluster, pauses));
+                load.slowDuring(() -> archiving.ifPresent(Archiving::awaitBase));
                 notes.add("the " + first.name() + " was over after "
                         + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
             }));
@@ -263,6 +281,7 @@ final class TortureRun {
                     "the level is held, and then rises",
                     () -> prelude.orElseThrow().finish(cluster));
         }
+        archiving.ifPresent(archive -> load.slowDuring(archive::endFaults));
         if (options.nodes > 1) {
             moveLeader(cluster);
         }
@@ -274,6 +293,7 @@ final class TortureRun {
         List<Watcher> watchers = load.watchers();
         checks.put("no node fails more than its faults excuse", faults.violations());
         List<String> unsound = Operator.check(cluster.nodes(), LIVENESS);
+        archiving.ifPresent(archive -> checks.putAll(archive.check(mostTimelines(faults), notes)));
         checks.put(
                 "all replicas hold the same, byte for byte",
                 unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
@@ -282,6 +302,14 @@ final class TortureRun {
         problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
         check(load, watchers, leaders.leaderSpans(), faults.events(), end);
         return end;
+    }
+
+    /** A node that the cluster has left behind may give the archiver the write that was lost. */
+    private long mostTimelines(FaultRunner faults) {
+        long rollbacks = faults.events().stream()
+                .filter(event -> event.kind().equals(OlderCopy.FAULT.name()))
+                .count();
+        return (options.hasSuccessor() ? 2 : 1) + rollbacks;
     }
 
     /**

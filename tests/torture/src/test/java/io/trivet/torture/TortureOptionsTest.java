@@ -34,9 +34,9 @@ class TortureOptionsTest {
     @Test
     void when_everythingIsGiven_then_commandRepeatsIt() throws Exception {
         Torture options = parse(
-                "--seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --tls --tokens --etcd --report /r");
+                "--seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --tls --tokens --etcd --archive --report /r");
         assertEquals(
-                "bin/torture --seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --tls --tokens --etcd",
+                "bin/torture --seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --tls --tokens --etcd --archive",
                 options.command());
         assertEquals(List.of(), parse("--faults none --report /r").faults);
     }
@@ -45,6 +45,7 @@ class TortureOptionsTest {
     @ValueSource(
             strings = {
                 "--everything",
+                "--everything --no-archive",
                 "--everything --after restore",
                 "--everything --after takeover",
                 "--everything --upgrade-from /old --hold-level"
@@ -52,6 +53,7 @@ class TortureOptionsTest {
     void when_everythingIsOn_then_thereIsAnObserverBesideThreeVoters(String line) throws Exception {
         Torture options = parse(line + " --seed 1 --faults kill,pause --report /r");
         assertEquals(List.of(true, true, true), List.of(options.tls, options.tokens, options.etcd));
+        assertEquals(!line.contains("--no-archive"), options.archive);
         assertEquals(
                 "bin/torture --seconds 60 --seed 1 --nodes 4 --observers 1 --clients 8 --faults kill,pause --at-once 2 "
                         + line,

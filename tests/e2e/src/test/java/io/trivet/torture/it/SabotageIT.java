@@ -55,6 +55,13 @@ class SabotageIT {
         assertFound(sabotage, 1, seconds, check, faults);
     }
 
+    @ParameterizedTest
+    @Tag("release:archive-torture")
+    @CsvSource({"unarchived-entry", "different-archive"})
+    void when_theArchiveIsNotTheLog_then_tortureFindsAViolation(String sabotage) {
+        assertFound(sabotage, 1, 5, "extracts", "none", "--archive", "--nodes", "1");
+    }
+
     /** It shows only if a node stops during a round. One that is starved stops ten times a second. */
     @Test
     @Tag("release:sabotage-pause")

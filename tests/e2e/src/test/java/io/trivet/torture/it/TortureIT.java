@@ -32,12 +32,42 @@ class TortureIT {
     private static final Duration LIMIT = Duration.ofMinutes(30);
     private static final Pattern MANY_TRANSACTIONS = Pattern.compile("[0-9,]{2,} transactions");
 
-    /** With faults that every machine permits; by this seed they hit the leader. */
+    /** With faults that every machine permits; by this seed they hit the leader. The archive would take too long here. */
     @Test
     @Tag("gate")
     void when_everythingIsOnAndProcessesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
         Seed seed = Seed.announce("TortureIT", 2);
-        torture(seed, "--seconds", "6", "--clients", "4", "--faults", "kill,pause,transfer", "--everything");
+        torture(
+                seed,
+                "--seconds",
+                "6",
+                "--clients",
+                "4",
+                "--faults",
+                "kill,pause,transfer",
+                "--everything",
+                "--no-archive");
+    }
+
+    /** These faults compact no log, so the archive may have no gap. */
+    @Test
+    @Tag("release:archive-torture")
+    void when_theClusterIsArchivedDuringFaults_then_extractsHaveItsDigests() throws Exception {
+        Path report = torture(
+                Seed.ofCommit("TortureIT"),
+                "--seconds",
+                "25",
+                "--clients",
+                "4",
+                "--faults",
+                "kill,kill-all,pause,transfer",
+                "--tls",
+                "--tokens",
+                "--archive");
+        String summary = Files.readString(report.resolve("summary.txt"));
+        for (String option : List.of("--at=", "--revision=", "--latest=")) {
+            assertTrue(summary.contains(option), "no digest was compared with " + option);
+        }
     }
 
     @ParameterizedTest

@@ -1,0 +1,64 @@
+package io.trivet.torture.archive;
+
+import io.trivet.torture.client.Reply;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Unchecked;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Linearizable backups of running nodes, which show what the cluster had at some log indexes. Unlike a check, a backup adds no entry to
+ * the log, whose last one the fault {@code quiet} has chosen. Thread-safe.
+ */
+final class Samples {
+    /** @param proposed the leader's clock at the backup's last entry; empty if the node has not told it */
+    record Sample(Backup backup, Optional<Instant> proposed) {}
+
+    private final Path folder;
+    private final AtomicInteger numbers = new AtomicInteger();
+    private final List<Sample> all = new CopyOnWriteArrayList<>();
+
+    Samples(Path folder) {
+        this.folder = Unchecked.get(() -> Files.createDirectories(folder));
+    }
+
+    /** Empty when the node sends no backup now. */
+    Optional<Backup> take(NodeProcess node) {
+        return get(node, "/v1/snapshot").map(bytes -> {
+            Path file = folder.resolve(numbers.incrementAndGet() + "-" + node.id() + ".trivet");
+            Backup backup = Backup.of(Unchecked.get(() -> Files.write(file, bytes)));
+            Optional<byte[]> page = get(node, "/v1/log?consistency=stale&after=" + backup.index());
+            all.add(new Sample(backup, page.flatMap(log -> proposed(ByteBuffer.wrap(log), backup.index()))));
+            return backup;
+        });
+    }
+
+    private static Optional<byte[]> get(NodeProcess node, String path) {
+        return node.responsive() && node.client().call("GET", path) instanceof Reply.Answered answer && answer.ok()
+                ? Optional.of(answer.body())
+                : Optional.empty();
+    }
+
+    /** A page names the entry before it, after its version, two texts, three numbers and its flags. */
+    private static Optional<Instant> proposed(ByteBuffer page, long index) {
+        int at = 1;
+        for (int text = 0; text < 2; text++) {
+            at += Integer.BYTES + page.getInt(at);
+        }
+        at += 3 * Long.BYTES + 1;
+        return page.getLong(at) == index
+                ? Optional.of(Instant.ofEpochMilli(page.getLong(at + 2 * Long.BYTES)))
+                : Optional.empty();
+    }
+
+    /** Oldest first. */
+    List<Sample> all() {
+        return List.copyOf(all);
+    }
+}
