@@ -1,5 +1,6 @@
 package io.trivet.bench.load;
 
+import io.trivet.bench.load.archive.ArchiveCommand;
 import io.trivet.bench.load.compare.CompareCommand;
 import io.trivet.bench.load.failover.FailoverCommand;
 import io.trivet.bench.load.large.LargeCommand;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             LargeCommand.class,
             WatchCommand.class,
+            ArchiveCommand.class,
             FailoverCommand.class,
             MicroCommand.class
         },

@@ -1,0 +1,107 @@
+package io.trivet.bench.load.archive;
+
+import io.trivet.bench.load.measure.Measured;
+import io.trivet.testing.Poll;
+import io.trivet.torture.archive.Archive;
+import io.trivet.torture.archive.Archiver;
+import io.trivet.torture.cluster.ProcessFigures;
+import io.trivet.torture.cluster.Signal;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** The archiver of a cluster. Closing it leaves the nodes running. One thread. */
+final class ArchivedCluster implements AutoCloseable {
+    private static final Duration CATCH_UP = Duration.ofMinutes(30);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+
+    /**
+     * A time of load, and the rest after it until the archive had all its writes.
+     *
+     * @param archiverCpu in both
+     */
+    record Turn(Measured sets, Duration rest, Duration archiverCpu, Duration worstDelay) {}
+
+    private final LoadedCluster cluster;
+    private final Archive archive;
+    private final Archiver archiver;
+
+    /** Starts the archiver. */
+    ArchivedCluster(LoadedCluster cluster, Archive archive, Duration interval) {
+        this.cluster = cluster;
+        this.archive = archive;
+        List<String> options = new ArrayList<>(List.of("--interval", interval.toSeconds() + "s"));
+        for (URI node : cluster.nodes().endpoints()) {
+            options.addAll(List.of("--endpoint", node.toString()));
+        }
+        this.archiver = new Archiver(archive, options, Map.of());
+    }
+
+    boolean hasBase() {
+        return has(Stored::isBase);
+    }
+
+    private boolean has(Predicate<Stored> wanted) {
+        archiver.requireAlive();
+        return objects().stream().anyMatch(wanted);
+    }
+
+    List<Stored> objects() {
+        return archive.stored().stream().map(Stored::of).toList();
+    }
+
+    /** The archive must have all earlier writes. */
+    Turn turn(Duration length) {
+        Duration cpu = figures().cpu();
+        Instant start = Instant.now();
+        Measured sets = cluster.turn(length);
+        Duration rest = catchUp();
+        return new Turn(sets, rest, figures().cpu().minus(cpu), Stored.worstDelay(objects(), start));
+    }
+
+    /** Waits until the archive has the last write, and returns how long that took. */
+    Duration catchUp() {
+        long start = System.nanoTime();
+        long revision = cluster.revision();
+        await(
+                "the archive has revision " + revision,
+                () -> has(object -> object.isExact() && object.revision() >= revision));
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    /** Waits for the base after a gap, if the archive ends with one. */
+    void awaitRestorable() {
+        await("the archive's end can be restored", () -> {
+            archiver.requireAlive();
+            Archive.Timeline timeline = archive.list().get(0);
+            return timeline.gaps().size() < timeline.ranges().size();
+        });
+    }
+
+    private static void await(String what, Poll.Check<RuntimeException> done) {
+        Poll.until(what, CATCH_UP, () -> {
+            Poll.pause(LOOK_AGAIN);
+            return done.holds();
+        });
+    }
+
+    ProcessFigures figures() {
+        archiver.requireAlive();
+        return ProcessFigures.of(archiver.pid());
+    }
+
+    /** To the archiver and the nodes. */
+    void send(Signal signal) {
+        signal.send(archiver.pid());
+        cluster.nodes().send(signal);
+    }
+
+    @Override
+    public void close() {
+        archiver.close();
+    }
+}
