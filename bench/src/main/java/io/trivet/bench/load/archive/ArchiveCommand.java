@@ -151,6 +151,13 @@ public final class ArchiveCommand extends Measurement {
                 spread(steps, LoadResult::throughput).median(),
                 seconds(archived.figures().cpu()),
                 archived.figures().peakKib() / 1024);
+        archived.catchUp();
+        List<Stored> log =
+                archived.objects().stream().filter(object -> !object.isBase()).toList();
+        out.printf(
+                Locale.ROOT,
+                "  worst delay of the log meanwhile, with the archiver's start: %.1f s%n",
+                seconds(Stored.worstDelay(log, start)));
         return step.multipliedBy(steps.size());
     }
 
