@@ -39,6 +39,8 @@ public final class Archiving implements AutoCloseable {
     /** A run gets about so many samples, unless it is short. */
     private static final int SAMPLES = 30;
 
+    private static final int FEWEST_SAMPLES = 8;
+
     private static final Pattern DIGESTS = Pattern.compile("([0-9]+) digests? compared");
 
     private final LocalCluster cluster;
@@ -114,14 +116,14 @@ public final class Archiving implements AutoCloseable {
         });
     }
 
-    /** Ends the archiver's faults, once each kind has struck. That needs writes. */
+    /** Ends the archiver's faults, once each kind has struck and there are enough samples. That needs writes. */
     public void endFaults() {
         attempt(GOES_ON, () -> {
             try {
                 Poll.until(
-                        "the archiver has stored objects between its faults",
+                        "the archiver has had its faults, and the nodes have sent backups",
                         Operator.TIMEOUT,
-                        () -> faults.haveStruck() || striking.isDone());
+                        () -> (faults.haveStruck() && samples.all().size() >= FEWEST_SAMPLES) || striking.isDone());
             } finally {
                 isOver = true;
                 Futures.awaitStopped(List.of(striking, sampling));

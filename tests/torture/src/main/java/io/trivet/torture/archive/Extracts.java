@@ -25,7 +25,7 @@ final class Extracts {
     private static final String REVISION = "--revision";
     private static final String AT = "--at";
 
-    /** How many parts of a run get a comparison. They use the two options in turns. */
+    /** How many parts of a run get a comparison. They prefer the two options in turns. */
     private static final int PARTS = 4;
 
     private static final int TRIES = 4;
@@ -81,13 +81,15 @@ final class Extracts {
         }
         IntStream.range(0, PARTS).parallel().forEach(part -> {
             List<Covered> some = all.subList(all.size() * part / PARTS, all.size() * (part + 1) / PARTS);
-            if (part % 2 == 0 || !compareOneByTime(some)) {
+            if (part % 2 == 0 && !compareOneByRevision(some)) {
+                compareOneByTime(some);
+            } else if (part % 2 == 1 && !compareOneByTime(some)) {
                 compareOneByRevision(some);
             }
         });
     }
 
-    private void compareOneByRevision(List<Covered> some) {
+    private boolean compareOneByRevision(List<Covered> some) {
         for (Covered one : some.subList(0, Math.min(TRIES, some.size()))) {
             Backup backup = one.sample().backup();
             Backup extract = extract(backup, one.timeline(), REVISION, Long.toString(backup.revision()));
@@ -95,9 +97,10 @@ final class Extracts {
                 violations.add(extract + " is not the last state with the revision of " + backup);
             }
             if (compare(backup, extract, REVISION)) {
-                return;
+                return true;
             }
         }
+        return false;
     }
 
     private boolean compareOneByTime(List<Covered> some) {
