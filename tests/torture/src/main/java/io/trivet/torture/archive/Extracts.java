@@ -81,7 +81,9 @@ final class Extracts {
         }
         IntStream.range(0, PARTS).parallel().forEach(part -> {
             List<Covered> some = all.subList(all.size() * part / PARTS, all.size() * (part + 1) / PARTS);
-            if (part % 2 == 0 && !compareOneByRevision(some)) {
+            if (!areClocksRight) { // --at may be refused as ambiguous
+                compareOneByRevision(some);
+            } else if (part % 2 == 0 && !compareOneByRevision(some)) {
                 compareOneByTime(some);
             } else if (part % 2 == 1 && !compareOneByTime(some)) {
                 compareOneByRevision(some);
@@ -109,7 +111,7 @@ final class Extracts {
             Backup backup = one.sample().backup();
             Instant time = one.time().orElseThrow();
             Backup extract = extract(backup, one.timeline(), AT, time.toString());
-            if (areClocksRight && extract.index() < backup.index()) {
+            if (extract.index() < backup.index()) {
                 violations.add(extract + " lacks entries of " + backup + ", which were proposed until " + time);
             }
             if (compare(backup, extract, AT)) {
