@@ -10,8 +10,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 
 /** Writes a {@link Segment} as its entries come. One thread. */
 public final class SegmentWriter implements Closeable {
@@ -53,12 +51,5 @@ public final class SegmentWriter implements Closeable {
     @Override
     public void close() throws IOException {
         out.close();
-    }
-
-    private static final class QuickGzip extends GZIPOutputStream {
-        QuickGzip(OutputStream target) throws IOException {
-            super(target, BUFFER_BYTES);
-            def.setLevel(Deflater.BEST_SPEED);
-        }
     }
 }
