@@ -81,7 +81,8 @@ public final class ArchiveCommand extends Measurement {
                 (double) keys * valueBytes / 1e9,
                 rounds,
                 length.toSeconds());
-        Archive archive = new Archive(report().resolve("archive"), Map.of());
+        String options = System.getenv().getOrDefault("TRIVET_JAVA_OPTS", "") + " -Dtrivet.progress=true";
+        Archive archive = new Archive(report().resolve("archive"), Map.of("TRIVET_JAVA_OPTS", options));
         long revision;
         long storedKeys;
         try (LoadedCluster cluster = start("archived")) {

@@ -3,20 +3,27 @@ package io.trivet.bench.load.archive;
 import io.trivet.torture.archive.Archive;
 import io.trivet.torture.archive.Archive.Timeline;
 import io.trivet.torture.archive.Backup;
+import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Times {@code archive extract} over the longest stretch of log without a base. An extract of the stretch's start tells what the command
  * needs apart from the replay. Each set has made one revision. One thread.
  */
 final class ReplaySpeed {
+    /** A line of progress. The last one of a pass has its duration. */
+    private static final Pattern PASS = Pattern.compile("(?m)^(\\w+) .*/s, ([0-9.]+) s$");
+
     private final Archive archive;
     private final long keys;
     private final long bytesOfSet;
@@ -61,7 +68,8 @@ final class ReplaySpeed {
 
     private Duration extract(Timeline timeline, long revision, String... point) {
         Path file = archive.file("extract.trivet");
-        Duration took = archive.extract(file, timeline, point).checked().took();
+        Tool tool = archive.extract(file, timeline, point).checked();
+        Duration took = tool.took();
         Backup extract = Backup.of(file);
         if (extract.revision() != revision || extract.keys() != keys) {
             violations.add("the extract of revision " + revision + " with " + keys + " keys has revision "
@@ -74,6 +82,9 @@ final class ReplaySpeed {
                 String.join(" ", point),
                 bytes / 1e6,
                 took.toMillis() / 1e3);
+        Map<String, String> passes = new LinkedHashMap<>();
+        PASS.matcher(tool.messages()).results().forEach(line -> passes.put(line.group(1), line.group(2)));
+        out.println("  seconds of its passes: " + passes);
         Unchecked.run(() -> Files.delete(file));
         return took;
     }
