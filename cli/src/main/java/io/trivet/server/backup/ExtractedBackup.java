@@ -8,6 +8,7 @@ import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.ImmutableFiles;
+import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /** The store of a backup, extracted to a temporary folder, which is deleted at the end. One thread. */
 public final class ExtractedBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExtractedBackup.class);
+
+    /** The system caches the files, which were just written. The archiver verifies its bases in little memory. */
+    private static final StoreOptions STORE = new StoreOptions(24 << 20, 1 << 20, 32 << 20);
 
     private final Restorable file;
     private final Path folder;
@@ -51,7 +55,7 @@ public final class ExtractedBackup implements AutoCloseable {
             if (backup instanceof TrivetBackup own) {
                 verifyChecksums(own.file().manifest(), extracted, progress.begin("checked"));
             }
-            return new ExtractedBackup(backup, folder, Store.open(extracted, backup.clusterId(), StoppedNode.STORE));
+            return new ExtractedBackup(backup, folder, Store.open(extracted, backup.clusterId(), STORE));
         } catch (StoreException e) {
             delete(folder);
             throw damaged(backup.path(), e);
