@@ -8,6 +8,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
@@ -22,7 +23,7 @@ public final class SegmentWriter implements Closeable {
     public SegmentWriter(OutputStream target, Stamp previous) throws IOException {
         OutputStream digested = new DigestOutputStream(new QuickGzip(target), digest);
         out = new DataOutputStream(new BufferedOutputStream(digested, BUFFER_BYTES));
-        out.writeBytes(Segment.MAGIC);
+        out.write(Segment.MAGIC.getBytes(StandardCharsets.US_ASCII));
         out.writeByte(Segment.VERSION);
         out.writeLong(previous.index());
         out.writeLong(previous.term());
