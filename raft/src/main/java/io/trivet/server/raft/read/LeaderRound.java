@@ -31,6 +31,9 @@ final class LeaderRound implements ReadBarrier.Round {
     /** How often all are asked, to find the fastest. */
     private static final long RACE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** A round that takes longer has met a fault, not a distant voter. */
+    private static final long MAX_ROUND_TRIP_NANOS = Duration.ofMillis(250).toNanos();
+
     private final Scheduler scheduler;
     private final Confirmations confirmations;
     private final Members members;
@@ -45,10 +48,13 @@ final class LeaderRound implements ReadBarrier.Round {
 
     private volatile long racedAt;
 
+    /** How long the last round waited for the voters. The nearest one may be in another site. */
+    private volatile long roundTripNanos;
+
     /**
      * @param self the id of this node
      * @param appliedIndexes waits for an applied index of this node's store
-     * @param patience how long to wait for an answer; without one the round has failed
+     * @param patience how much longer than the last round to wait for a response; without one the round has failed
      * @param timeout how long to wait for the store
      */
     LeaderRound(
@@ -77,7 +83,9 @@ final class LeaderRound implements ReadBarrier.Round {
             done.accept(Result.RETRY);
             return;
         }
+        long askedAt = scheduler.nanoTime();
         confirm(index).whenComplete((confirmed, failure) -> {
+            roundTripNanos = Math.min(scheduler.nanoTime() - askedAt, MAX_ROUND_TRIP_NANOS);
             if (failure != null || !confirmed) {
                 fastest = null;
                 done.accept(Result.RETRY);
@@ -97,7 +105,7 @@ final class LeaderRound implements ReadBarrier.Round {
             confirmed.complete(false);
         }
         AtomicInteger unanswered = new AtomicInteger(asked.size());
-        Deadline deadline = Deadline.after(patience, scheduler);
+        Deadline deadline = Deadline.after(patience.plusNanos(roundTripNanos), scheduler);
         for (Address member : asked) {
             transport
                     .ask(member, PeerRequest.Kind.CONFIRM, NO_CONTENT, deadline)

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * method blocks.
  */
 public final class Reads {
-    /** Far more than a round trip between machines, far less than reads may wait. */
+    /** Far more than a round trip varies, far less than reads may wait. */
     private static final Duration VOTER_PATIENCE = Duration.ofMillis(20);
 
     private final RaftNode node;

@@ -185,6 +185,27 @@ class LeaderRoundTest {
     }
 
     @Test
+    void when_allVotersAreFarAway_then_theNextRoundWaitsLongEnough_untilOneIsNear() throws InterruptedException {
+        LeaderRound round = round();
+        b = LeaderRoundTest::silence;
+        c = LeaderRoundTest::silence;
+        assertEquals(Result.RETRY, resultOfSilence(round, askedOfB, askedOfC));
+
+        CompletableFuture<PeerResponse> far = new CompletableFuture<>();
+        c = () -> far;
+        round.start(results::add);
+        assertTrue(askedOfC.tryAcquire(30, TimeUnit.SECONDS));
+        clock.advance(PATIENCE.plusMillis(100));
+        far.complete(says("c", TERM).join());
+        assertEquals(Result.CONFIRMED, results.poll(30, TimeUnit.SECONDS));
+
+        assertEquals(Result.CONFIRMED, result(round));
+        c = LeaderRoundTest::silence;
+        askedOfC.drainPermits();
+        assertEquals(Result.RETRY, resultOfSilence(round, askedOfC));
+    }
+
+    @Test
     void when_answersAreRefusals_then_roundIsRetried() throws InterruptedException {
         b = () -> CompletableFuture.completedFuture(PeerResponse.refused("another cluster"));
         c = () -> CompletableFuture.completedFuture(PeerResponse.ok(new byte[] {9}));
