@@ -73,6 +73,8 @@ raft:
   lag_warning: 10000  # an integer from 1 to 1000000000
   # Whether this node holds the cluster at its current level, so that a downgrade remains possible.
   hold_level: false  # true or false
+  # A leader hands over to a healthy voter with a higher priority. Any voter may win an election.
+  leader_priority: 50  # an integer from 0 to 100
   tls:
     # The peer certificate, used as both server and client certificate; enables TLS.
     certificate: none  # the path of a file or none

@@ -95,6 +95,7 @@ class SlowElectionTest {
                         raft.transferTimeout(),
                         raft.lagWarning(),
                         raft.holdLevel(),
+                        raft.leaderPriority(),
                         raft.tls()),
                 config.auth(),
                 config.limits(),

@@ -180,6 +180,7 @@ public final class ConfigLoader {
                 values.require(Settings.TRANSFER_TIMEOUT),
                 values.require(Settings.LAG_WARNING),
                 values.require(Settings.HOLD_LEVEL),
+                values.require(Settings.LEADER_PRIORITY),
                 tls(
                         values,
                         Settings.RAFT_CERTIFICATE,

@@ -129,7 +129,10 @@ public record NodeConfig(
             Duration transferTimeout,
             long lagWarning,
             boolean holdLevel,
+            int leaderPriority,
             @Nullable Tls tls) {
+        public static final int DEFAULT_LEADER_PRIORITY = 50;
+
         /**
          * How old the last confirmed read may be while the node reports that it is ready. This and the next three limits
          * say for different purposes whether the node hears its cluster. Each includes the probe's interval, because a

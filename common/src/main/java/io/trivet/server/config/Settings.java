@@ -184,6 +184,11 @@ public final class Settings {
             yesOrNo(),
             "false",
             "Whether this node holds the cluster at its current level, so that a downgrade remains possible.");
+    static final Setting<Integer> LEADER_PRIORITY = setting(
+            "raft.leader_priority",
+            integer(0, 100),
+            String.valueOf(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY),
+            "A leader hands over to a healthy voter with a higher priority. Any voter may win an election.");
     static final Setting<Path> RAFT_CERTIFICATE = setting(
             "raft.tls.certificate",
             file(),

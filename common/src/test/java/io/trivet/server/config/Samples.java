@@ -88,6 +88,7 @@ final class Samples {
         good.put("raft.transfer_timeout", "4s");
         good.put("raft.lag_warning", "20");
         good.put("raft.hold_level", "true");
+        good.put("raft.leader_priority", "75");
         good.put("raft.tls.certificate", "tls/raft.crt");
         good.put("raft.tls.key", "tls/raft.key");
         good.put("raft.tls.ca", "tls/ca.crt");

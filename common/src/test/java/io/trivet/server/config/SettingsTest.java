@@ -127,6 +127,7 @@ class SettingsTest {
                         Duration.ofSeconds(4),
                         20,
                         true,
+                        75,
                         new Tls(
                                 Path.of("tls/raft.crt"),
                                 Path.of("tls/raft.key"),

@@ -39,8 +39,6 @@ final class DiskMonitor {
     static final Duration INTERVAL = Duration.ofMillis(50);
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration SLOW_SYNC = Duration.ofMillis(100);
-    private static final int SLOWER = 10;
     private static final long SLOW_FOR_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long BETWEEN_SLOW_HANDOVERS_NANOS =
             Duration.ofMinutes(1).toNanos();
@@ -136,7 +134,7 @@ final class DiskMonitor {
     /** Returns how long until it has to be called again: a disk that does nothing now cannot have hung for too long before. */
     Duration check() {
         long now = scheduler.nanoTime();
-        if (health.syncTime().compareTo(SLOW_SYNC) <= 0) {
+        if (health.syncTime().compareTo(DiskHealth.SLOW_SYNC) <= 0) {
             quickAt = now;
         }
         if (health.syncs() != syncs) {
@@ -244,15 +242,15 @@ final class DiskMonitor {
         Duration own = voters.own().syncTime();
         List<MemberView> quick = voters.sound().stream()
                 .filter(voter -> !voter.status().syncTime().isZero())
-                .filter(voter -> voter.status().syncTime().multipliedBy(SLOWER).compareTo(own) < 0)
+                .filter(voter -> DiskHealth.isSlow(own, voter.status().syncTime()))
                 .toList();
-        if (quick.size() >= voters.quorum() && own.compareTo(SLOW_SYNC) > 0) {
+        if (quick.size() >= voters.quorum()) {
             slowHandoverAt = scheduler.nanoTime();
             cluster.handOver(best(quick), patience.multipliedBy(2));
             LOG.warn(
                     "this node's disk takes {} ms for a sync, {} times as long as the others' or more: another is to lead",
                     own.toMillis(),
-                    SLOWER);
+                    DiskHealth.SLOWER);
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Has the leader ask its members for their status, and gives the answer to all that depend on it: the cluster's space
- * and level, the members' lag, the snapshots, and the checks. Runs on one thread, at its {@link #INTERVAL}.
+ * and level, the members' lag, the snapshots, the checks, and the leader's placement. Runs on one thread, at its {@link #INTERVAL}.
  */
 final class MemberMonitor implements Runnable {
     static final Duration INTERVAL = Duration.ofMillis(500);
@@ -33,19 +33,22 @@ final class MemberMonitor implements Runnable {
     private final ClusterLevel level;
     private final LagMonitor lag;
     private final SnapshotSchedule snapshots;
-    private final Consumer<ClusterStatus> checks;
+    private final Consumer<ClusterStatus> tasks;
     private final RaftMetrics metrics;
     private final Executor thread;
     private long runs;
 
-    /** @param thread runs this, and continues with the answers for the lag */
+    /**
+     * @param tasks receives each status while this node is an established leader; must not block
+     * @param thread runs this, and continues with the answers for the lag
+     */
     MemberMonitor(
             RaftContext context,
             Proposer proposer,
             ClusterLevel level,
             LagMonitor lag,
             SnapshotSchedule snapshots,
-            Consumer<ClusterStatus> checks,
+            Consumer<ClusterStatus> tasks,
             RaftMetrics metrics,
             Executor thread) {
         this.context = context;
@@ -54,7 +57,7 @@ final class MemberMonitor implements Runnable {
         this.level = level;
         this.lag = lag;
         this.snapshots = snapshots;
-        this.checks = checks;
+        this.tasks = tasks;
         this.metrics = metrics;
         this.thread = thread;
     }
@@ -71,12 +74,15 @@ final class MemberMonitor implements Runnable {
             lag.reset();
             snapshots.reset();
             metrics.reset();
+            if (context.placement().mayOutrankLeader()) {
+                context.ask(); // for this node's own status
+            }
             return;
         }
         CompletableFuture<ClusterStatus> answer = context.ask();
         if (isEstablished) {
             answer.thenAccept(this::updateSpaceAndLevel);
-            answer.thenAccept(checks);
+            answer.thenAccept(tasks);
         }
         if (runs % RUNS_FOR_LAG == 0) {
             answer.thenAcceptAsync(this::updateLag, thread);

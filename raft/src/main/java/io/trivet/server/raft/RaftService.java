@@ -25,6 +25,7 @@ import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.membership.RemovalMonitor;
 import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.RaftGuards;
@@ -55,6 +56,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -350,9 +352,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         timer.every(MemberMonitor.INTERVAL, new BehindMetrics(context, local.metrics()));
         LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
         CheckSchedule checks = new CheckSchedule(scheduler, check::cost, sender);
+        Consumer<ClusterStatus> tasks = status -> {
+            checks.update(status);
+            admin.placeLeader(status, config.raft().electionTimeout());
+        };
         timer.every(
                 MemberMonitor.INTERVAL,
-                new MemberMonitor(context, sender, level, lag, schedule, checks::update, metrics, timer));
+                new MemberMonitor(context, sender, level, lag, schedule, tasks, metrics, timer));
     }
 
     private void monitorDisk() {

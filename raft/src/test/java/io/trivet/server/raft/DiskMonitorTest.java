@@ -8,6 +8,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.command.DamagedException;
@@ -61,13 +62,29 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
                 Map.of(),
                 fault,
                 QUICK,
-                new Integrity(Integrity.Check.NONE, !fault.isEmpty(), null));
+                new Integrity(Integrity.Check.NONE, !fault.isEmpty(), null),
+                Candidacy.DEFAULT);
         return new MemberView(follower(id, 10, QUICK).member(), false, status, 0);
     }
 
     private static MemberStatus status(long applied, Duration syncTime) {
         return new MemberStatus(
-                Role.FOLLOWER, 1, "a", applied, applied, 0, "", 1, 1, "", Loading.NONE, Map.of(), "", syncTime, null);
+                Role.FOLLOWER,
+                1,
+                "a",
+                applied,
+                applied,
+                0,
+                "",
+                1,
+                1,
+                "",
+                Loading.NONE,
+                Map.of(),
+                "",
+                syncTime,
+                null,
+                Candidacy.DEFAULT);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
@@ -132,7 +133,8 @@ class MonitorTest {
                                     behind,
                                     "",
                                     Duration.ZERO,
-                                    integrity),
+                                    integrity,
+                                    Candidacy.DEFAULT),
                     lag);
         }
 

@@ -1,6 +1,5 @@
 package io.trivet.server.raft.election;
 
-import com.alipay.sofa.jraft.entity.Ballot;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
@@ -15,16 +16,16 @@ import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
-import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster as operators see and change it: its members and its leader. What only the leader can do is done here if
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * must not be blocked.
  */
 public final class ClusterAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+
     private final RaftContext context;
     private final Members members;
     private final VoterReconciler voters;
@@ -112,7 +115,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Makes another member the leader.
+     * Makes a member the leader. It then ignores priorities for {@link LeaderPlacement#HOLD}.
      *
      * @param to the node id of a member
      * @return completes when that member leads, or another one in its place; fails with {@link Failure.Unavailable}
@@ -129,10 +132,47 @@ public final class ClusterAdmin {
     /** As {@link #transferLeadership}, but fails when this node does not lead. */
     public CompletableFuture<Void> transferFromHere(String to, Deadline deadline) {
         Member member = members.find(to);
-        return member == null
-                ? CompletableFuture.failedFuture(
-                        FailureException.unavailable(Cause.TRANSFER_FAILED, "no member has the id " + to))
-                : transfer.start(member.raft(), half(deadline), deadline);
+        if (member == null) {
+            return CompletableFuture.failedFuture(
+                    FailureException.unavailable(Cause.TRANSFER_FAILED, "no member has the id " + to));
+        } else if (to.equals(context.self())) {
+            if (isLeader()) {
+                context.placement().hold();
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+        return transfer.start(member.raft(), half(deadline), deadline).whenComplete((done, failure) -> hold(member));
+    }
+
+    /** Asks a member for a transfer to itself. That has no other effect than its hold, and none unless the member leads. */
+    private void hold(Member member) {
+        byte[] id = member.id().getBytes(StandardCharsets.UTF_8);
+        Deadline deadline = Deadline.after(LeaderPlacement.FIRST_PROBATION, context.scheduler());
+        context.transport().ask(member.raft(), PeerRequest.Kind.TRANSFER, id, deadline);
+    }
+
+    /**
+     * Hands over if a voter with a higher priority is due. The leader has to call this with each status.
+     *
+     * @param patience the election timeout
+     */
+    public void placeLeader(ClusterStatus status, Duration patience) {
+        MemberView chosen = context.placement().choose(status);
+        if (chosen == null) {
+            return;
+        }
+        Member to = chosen.member();
+        LOG.info("{} is to lead, as it has the higher priority {}", to.id(), chosen.priority());
+        Deadline deadline = Deadline.after(patience.multipliedBy(4), context.scheduler());
+        transfer.offer(to.raft(), patience, deadline).whenComplete((hasBegun, failure) -> {
+            if (failure != null || (hasBegun && !to.id().equals(leader()))) {
+                context.placement().failed(to.id());
+                String why = failure == null
+                        ? "another member was elected"
+                        : Threads.unwrap(failure).getMessage();
+                LOG.warn("{} has not taken over the leadership: {}", to.id(), why);
+            }
+        });
     }
 
     /**
@@ -170,17 +210,12 @@ public final class ClusterAdmin {
     }
 
     /**
-     * The voter that can acknowledge entries, has a sound disk, and has applied the most. JRaft would choose by the log alone, and while nothing is written
-     * a member that has stopped has as much as the others. It still does for null, where no voter has responded in time.
+     * JRaft would choose by the log alone, and while nothing is written a member that has stopped has as much as the others. It still
+     * does for null, where no voter has responded in time.
      */
     static @Nullable Address successor(ClusterStatus status) {
-        return status.members().stream()
-                .filter(member -> member.status().role() == Role.FOLLOWER)
-                .max(Comparator.comparing((MemberView member) -> member.status().canAcknowledge())
-                        .thenComparing(member -> member.status().fault().isEmpty())
-                        .thenComparingLong(member -> member.status().appliedIndex()))
-                .map(member -> member.member().raft())
-                .orElse(null);
+        MemberView best = Fitness.successor(status);
+        return best == null ? null : best.member().raft();
     }
 
     /**

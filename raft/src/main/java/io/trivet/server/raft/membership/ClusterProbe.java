@@ -33,6 +33,7 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private final PeerTransport transport;
     private final OwnStatus ownStatus;
     private final TimeBehind behind;
+    private final LeaderPlacement placement;
 
     /** @param self the id of this node */
     ClusterProbe(
@@ -41,13 +42,15 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
             Members members,
             PeerTransport transport,
             OwnStatus ownStatus,
-            TimeBehind behind) {
+            TimeBehind behind,
+            LeaderPlacement placement) {
         this.scheduler = scheduler;
         this.self = self;
         this.members = members;
         this.transport = transport;
         this.ownStatus = ownStatus;
         this.behind = behind;
+        this.placement = placement;
     }
 
     /** The status of all members. Never fails: a member that does not answer within half a second is unreachable. */
@@ -67,7 +70,11 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
                         own,
                         asked.stream()
                                 .map(member -> found.received().getOrDefault(member, MemberStatus.UNREACHABLE))
-                                .toList()));
+                                .toList()))
+                .thenApply(cluster -> {
+                    placement.probed(cluster);
+                    return cluster;
+                });
     }
 
     @Override

@@ -48,6 +48,11 @@ public final class LeaderDrain {
         }
     }
 
+    /** Whether no entry is in flight. */
+    synchronized boolean isDrained() {
+        return entriesInFlight == 0;
+    }
+
     private void entryEnded() {
         List<CompletableFuture<Void>> drained;
         synchronized (this) {

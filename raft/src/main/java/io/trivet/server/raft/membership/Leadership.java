@@ -38,6 +38,7 @@ public final class Leadership {
     private final String self;
     private final NodeIds nodeIds;
     private volatile @Nullable List<Address> voters;
+    private volatile @Nullable String leader;
     private volatile long term;
     private volatile long leadingTerm = NOT_LEADING;
 
@@ -78,6 +79,11 @@ public final class Leadership {
         return term;
     }
 
+    /** The node id of the leader of {@link #term}; null before the first, and if it is no known member. */
+    @Nullable String leader() {
+        return leader;
+    }
+
     /** The term for which {@link #isEstablished} holds, negative when it does not. */
     public long leadingTerm() {
         return leadingTerm;
@@ -103,6 +109,7 @@ public final class Leadership {
 
     public void started(long newTerm) {
         term = Math.max(term, newTerm);
+        leader = self;
         leadingTerm = newTerm;
         successionListeners.forEach(Runnable::run);
         if (loss.isEmpty()) {
@@ -144,6 +151,7 @@ public final class Leadership {
 
     public void following(@Nullable Address leader, long newTerm) {
         term = Math.max(term, newTerm);
+        this.leader = nodeId(leader);
         LOG.info("{} follows {} in term {}", self, name(leader), newTerm);
         if (leader != null) {
             followed.accept(leader, newTerm);

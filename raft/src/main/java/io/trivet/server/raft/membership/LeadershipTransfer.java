@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,19 @@ final class LeadershipTransfer {
      */
     CompletableFuture<Void> start(@Nullable Address to, Duration patience, Deadline deadline) {
         return start(to, patience, deadline, () -> await(node.transferLeadership(to), deadline));
+    }
+
+    /**
+     * As {@link #start}, for a transfer that can wait. It does not begin while an entry is still in flight, whose outcome would be unknown,
+     * or while JRaft is busy. The future then completes with false.
+     */
+    CompletableFuture<Boolean> offer(Address to, Duration patience, Deadline deadline) {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        return start(to, patience, deadline, () -> {
+                    hasBegun.set(drain.isDrained() && node.transferLeadership(to) == null);
+                    return hasBegun.get() ? await(null, deadline) : CompletableFuture.completedFuture(null);
+                })
+                .thenApply(done -> hasBegun.get());
     }
 
     /**

@@ -26,6 +26,7 @@ public final class OwnStatus implements OwnCondition {
     private final RaftStorage storage;
     private final RaftSnapshots snapshots;
     private final TimeBehind behind;
+    private final LeaderPlacement placement;
     private volatile Supplier<Integrity.Check> check = () -> Integrity.Check.NONE;
     private volatile @Nullable Repair lastRepair;
 
@@ -44,7 +45,8 @@ public final class OwnStatus implements OwnCondition {
             boolean holdsLevel,
             RaftStorage storage,
             RaftSnapshots snapshots,
-            TimeBehind behind) {
+            TimeBehind behind,
+            LeaderPlacement placement) {
         this.node = node;
         this.raftState = raftState;
         this.leadership = leadership;
@@ -55,6 +57,7 @@ public final class OwnStatus implements OwnCondition {
         this.storage = storage;
         this.snapshots = snapshots;
         this.behind = behind;
+        this.placement = placement;
     }
 
     @Override
@@ -105,7 +108,8 @@ public final class OwnStatus implements OwnCondition {
                 known,
                 storage.health().fault(),
                 storage.health().syncTime(),
-                new Integrity(check.get(), storage.health().damage() != null, lastRepair));
+                new Integrity(check.get(), storage.health().damage() != null, lastRepair),
+                placement.candidacy());
     }
 
     private Role role() {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * @param drain lets this node finish its entries before it steps down
  * @param space whether every member has space for more data
  * @param behind how far this node and the others are behind in time
+ * @param placement decides when a voter with a higher priority is to lead
  */
 public record RaftContext(
         Scheduler scheduler,
@@ -34,7 +35,8 @@ public record RaftContext(
         ClusterProbe probe,
         LeaderDrain drain,
         ClusterSpace space,
-        TimeBehind behind) {
+        TimeBehind behind,
+        LeaderPlacement placement) {
     /**
      * @param node runs already
      * @param version of this software, which other members see
@@ -61,13 +63,38 @@ public record RaftContext(
                 raftState::committedIndex,
                 () -> raftState.leader() != null,
                 config.raft().freshnessProbeInterval());
+        LeaderPlacement placement =
+                new LeaderPlacement(scheduler, self, config.raft().leaderPriority());
+        leadership.onSuccession(() -> placement.ledBy(leadership.leader()));
         OwnStatus status = new OwnStatus(
-                node, raftState, leadership, founder, store, version, holdsLevel, storage, snapshots, behind);
-        ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status, behind);
+                node,
+                raftState,
+                leadership,
+                founder,
+                store,
+                version,
+                holdsLevel,
+                storage,
+                snapshots,
+                behind,
+                placement);
+        ClusterProbe probe = new ClusterProbe(scheduler, self, members, transport, status, behind, placement);
         ClusterSpace space = new ClusterSpace(self, status, leadership);
         LeaderDrain drain = new LeaderDrain(scheduler);
         return new RaftContext(
-                scheduler, self, node, transport, members, leadership, raftState, status, probe, drain, space, behind);
+                scheduler,
+                self,
+                node,
+                transport,
+                members,
+                leadership,
+                raftState,
+                status,
+                probe,
+                drain,
+                space,
+                behind,
+                placement);
     }
 
     /**

@@ -20,12 +20,16 @@ public record ClusterStatus(@Nullable String leader, long term, long revision, i
     public @Nullable Duration behind(MemberView view) {
         String id = view.member().id();
         Duration own = view.status().behind().get(id);
-        for (MemberView other : members) {
-            if (other.member().id().equals(leader)) {
-                return other.status().behind().getOrDefault(id, own);
-            }
-        }
-        return own;
+        MemberView leading = member(leader);
+        return leading == null ? own : leading.status().behind().getOrDefault(id, own);
+    }
+
+    /** Null when no member has that id. */
+    public @Nullable MemberView member(@Nullable String id) {
+        return members.stream()
+                .filter(view -> view.member().id().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -36,5 +40,9 @@ public record ClusterStatus(@Nullable String leader, long term, long revision, i
      * @param observer whether it never votes
      * @param lag how many committed log entries it has yet to apply, measured against the highest committed index seen
      */
-    public record MemberView(Member member, boolean observer, MemberStatus status, long lag) {}
+    public record MemberView(Member member, boolean observer, MemberStatus status, long lag) {
+        public int priority() {
+            return status.candidacy().priority();
+        }
+    }
 }

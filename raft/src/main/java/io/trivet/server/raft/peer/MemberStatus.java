@@ -1,7 +1,13 @@
 package io.trivet.server.raft.peer;
 
+import io.trivet.server.config.NodeConfig;
 import io.trivet.statemachine.command.Level;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param fault that its disk hangs, or its data is damaged; empty otherwise
  * @param syncTime the median time of its log's last syncs; zero when that is not known
  * @param integrity null for a build before 0.6.0, which can neither repair itself nor help another
+ * @param candidacy sent only together with {@code integrity}
  */
 public record MemberStatus(
         Role role,
@@ -39,7 +46,8 @@ public record MemberStatus(
         Map<String, Duration> behind,
         String fault,
         Duration syncTime,
-        @Nullable Integrity integrity) {
+        @Nullable Integrity integrity,
+        Candidacy candidacy) {
 
     /** How a {@link #fault} begins unless the disk hangs. All releases that report damage send these words. */
     public static final String DAMAGED = "its data is damaged: ";
@@ -71,7 +79,8 @@ public record MemberStatus(
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null);
+                null,
+                Candidacy.DEFAULT);
     }
 
     /**
@@ -117,7 +126,8 @@ public record MemberStatus(
                         behind,
                         fault,
                         syncTime,
-                        integrity);
+                        integrity,
+                        candidacy);
     }
 
     /** Whether it has found damage that is not repaired yet. */
@@ -152,9 +162,40 @@ public record MemberStatus(
                 Map.of(),
                 fault,
                 Duration.ZERO,
-                new Integrity(Integrity.Check.NONE, true, null));
+                new Integrity(Integrity.Check.NONE, true, null),
+                Candidacy.DEFAULT);
     }
 
     /** The status of a member that did not answer. */
     public static final MemberStatus UNREACHABLE = new MemberStatus(Role.UNREACHABLE, 0, null, 0, 0, 0, "", 0, 0, "");
+
+    /**
+     * The part that concerns where the leader should be.
+     *
+     * @param priority its {@code raft.leader_priority}
+     * @param unreachable the ids of the members that did not respond when it last asked for their status
+     * @param deferral why it leads although a voter has a higher priority; empty otherwise
+     */
+    public record Candidacy(int priority, List<String> unreachable, String deferral) {
+        /** Also that of a build before 0.7.0, which sends none. */
+        public static final Candidacy DEFAULT = new Candidacy(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY, List.of(), "");
+
+        void write(DataOutputStream out) throws IOException {
+            out.writeInt(priority);
+            out.writeInt(unreachable.size());
+            for (String member : unreachable) {
+                out.writeUTF(member);
+            }
+            out.writeUTF(deferral);
+        }
+
+        static Candidacy read(DataInputStream in) throws IOException {
+            int priority = in.readInt();
+            List<String> unreachable = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                unreachable.add(in.readUTF());
+            }
+            return new Candidacy(priority, List.copyOf(unreachable), in.readUTF());
+        }
+    }
 }

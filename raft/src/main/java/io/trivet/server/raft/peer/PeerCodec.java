@@ -2,6 +2,7 @@ package io.trivet.server.raft.peer;
 
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -102,6 +103,7 @@ public final class PeerCodec {
             Integrity integrity = status.integrity();
             if (integrity != null) {
                 integrity.write(out);
+                status.candidacy().write(out);
             }
         });
     }
@@ -126,7 +128,8 @@ public final class PeerCodec {
                 readBehind(in),
                 in.available() == 0 ? "" : in.readUTF(),
                 in.available() == 0 ? Duration.ZERO : Duration.ofNanos(in.readLong()),
-                in.available() == 0 ? null : Integrity.read(in));
+                in.available() == 0 ? null : Integrity.read(in),
+                in.available() == 0 ? Candidacy.DEFAULT : Candidacy.read(in));
     }
 
     /** Builds up to 0.4.0 leave it out. */

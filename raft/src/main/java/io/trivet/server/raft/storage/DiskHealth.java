@@ -29,6 +29,12 @@ public final class DiskHealth {
     /** A call that takes longer is reported as hanging. */
     private static final long HANG_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** Only a longer sync can be slow. */
+    public static final Duration SLOW_SYNC = Duration.ofMillis(100);
+
+    /** How many times as long as another member's a slow sync takes. */
+    public static final int SLOWER = 10;
+
     /** So many of the last syncs count. One or two slow ones are no slow disk. */
     private static final int SYNCS = 5;
 
@@ -105,6 +111,11 @@ public final class DiskHealth {
         Arrays.setAll(last, syncNanos::get);
         Arrays.sort(last);
         return Duration.ofNanos(last[SYNCS / 2]);
+    }
+
+    /** Whether a disk with one {@link #syncTime} is slow beside a disk with another. */
+    public static boolean isSlow(Duration syncTime, Duration other) {
+        return syncTime.compareTo(SLOW_SYNC) > 0 && syncTime.compareTo(other.multipliedBy(SLOWER)) > 0;
     }
 
     /** A file of the store is damaged. */

@@ -12,6 +12,7 @@ import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
@@ -48,7 +49,8 @@ class CheckScheduleTest {
                 Map.of(),
                 "",
                 Duration.ZERO,
-                new Integrity(check, false, null));
+                new Integrity(check, false, null),
+                Candidacy.DEFAULT);
         return new MemberView(Settings.member("a", "a:1", "a:2"), false, status, 0);
     }
 

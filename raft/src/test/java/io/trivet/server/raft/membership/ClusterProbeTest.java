@@ -8,6 +8,7 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.Arrays;
@@ -97,7 +98,23 @@ class ClusterProbeTest {
     }
 
     private static MemberStatus telling(Role role, Map<String, Duration> behind) {
-        return new MemberStatus(role, 3, "a", 1, 1, 0, "test", 2, 1, "", Loading.NONE, behind, "", Duration.ZERO, null);
+        return new MemberStatus(
+                role,
+                3,
+                "a",
+                1,
+                1,
+                0,
+                "test",
+                2,
+                1,
+                "",
+                Loading.NONE,
+                behind,
+                "",
+                Duration.ZERO,
+                null,
+                Candidacy.DEFAULT);
     }
 
     private static ClusterStatus combine(MemberStatus... statuses) {

@@ -9,6 +9,7 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,8 @@ class ClusterSpaceTest implements OwnCondition {
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null);
+                null,
+                Candidacy.DEFAULT);
         assertEquals("", look());
     }
 

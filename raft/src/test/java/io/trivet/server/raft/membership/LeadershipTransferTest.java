@@ -72,6 +72,32 @@ class LeadershipTransferTest {
         assertTrue(takesEntries());
     }
 
+    @Test
+    void when_anEntryHangs_then_anOfferIsGivenUp_andTheEntryIsNot() {
+        CompletableFuture<Void> entry = new CompletableFuture<>();
+        drain.append(() -> entry);
+        assertEquals(false, offer().getNow(null));
+        assertTrue(node.leads && takesEntries());
+
+        entry.complete(null);
+        assertEquals(true, offer().getNow(null));
+        assertEquals(OTHER, node.leader);
+    }
+
+    @Test
+    void when_jraftIsBusy_then_anOfferIsGivenUp() {
+        refusal = new RaftNode.TransferRefusal(true, "Changing the configuration");
+        assertEquals(false, offer().getNow(null));
+        assertTrue(takesEntries());
+    }
+
+    private CompletableFuture<Boolean> offer() {
+        CompletableFuture<Boolean> hasBegun =
+                transfer.offer(OTHER, MOMENT, Deadline.after(Duration.ofSeconds(2), clock));
+        clock.advance(MOMENT.multipliedBy(2));
+        return hasBegun;
+    }
+
     private CompletableFuture<Void> start() {
         CompletableFuture<Void> done =
                 transfer.start(OTHER, Duration.ofSeconds(1), Deadline.after(Duration.ofSeconds(2), clock));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.List;
@@ -115,7 +116,8 @@ class TimeBehindTest {
                         own,
                         "",
                         Duration.ZERO,
-                        null));
+                        null,
+                        Candidacy.DEFAULT));
     }
 
     private long millis(String member) {

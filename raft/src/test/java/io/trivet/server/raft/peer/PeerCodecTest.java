@@ -10,6 +10,7 @@ import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Repair;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
@@ -96,9 +97,21 @@ class PeerCodecTest {
                                 new Damage(Damage.Kind.LOG, "a bit", Instant.ofEpochMilli(5)),
                                 Instant.ofEpochMilli(9),
                                 "did it",
-                                "aside-1")));
+                                "aside-1")),
+                new Candidacy(90, List.of("node3", "node4"), "node1 has a slow disk"));
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
+    }
+
+    /** A build of 0.6.0 neither sends nor reads the last bytes. */
+    @Test
+    void when_aStatusHasNoCandidacy_then_thePriorityIsTheDefault() throws IOException {
+        MemberStatus status = MemberStatus.inRepair("a fault", Loading.NONE);
+        byte[] bytes = PeerCodec.encode(status);
+        int length = 2 * Integer.BYTES + Short.BYTES;
+        assertEquals(
+                "00000032" + "00000000" + "0000", HexFormat.of().formatHex(bytes, bytes.length - length, bytes.length));
+        assertEquals(status, PeerCodec.decodeStatus(without(length, bytes)));
     }
 
     /** What builds of level 1 send has the same bytes but the last. */

@@ -14,6 +14,7 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.PlayedDisk;
@@ -154,7 +155,8 @@ class SnapshotScheduleTest {
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null));
+                null,
+                Candidacy.DEFAULT));
         assertEquals(0, run());
         update(new MemberStatus(
                 Role.FOLLOWER,
@@ -171,7 +173,8 @@ class SnapshotScheduleTest {
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null));
+                null,
+                Candidacy.DEFAULT));
         assertEquals(1, run());
     }
 
