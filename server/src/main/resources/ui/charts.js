@@ -107,6 +107,12 @@ function repaired(id, repair) {
     `The damage: ${repair.detail}.`
 }
 
+/**
+ * @param {{leader_priority?: number}[]} members
+ * @returns {boolean}
+ */
+const prioritiesDiffer = members => new Set(members.flatMap(member => member.leader_priority ?? [])).size > 1
+
 function band(members, frame) {
   const { points, pointed, start, span } = frame
   const row = (name, label, cell) =>
@@ -115,6 +121,8 @@ function band(members, frame) {
     row('names', pointed ? `At ${clock(pointed.time, true)}` : points.length ? `Latest, ${clock(points.at(-1).time, true)}` : '', member =>
       element('h3', null, element('span', { class: `dot ${member.shortage || member.fault ? 'bad' : MOODS[member.role]}` }), member.id)),
     row('heads', '', head),
+    prioritiesDiffer(state.cluster.members) && row('', 'Leader priority', member => element('p', null, member.leader_priority?.toString() ?? '')),
+    element('div', null, members.map(({ id, leads_because: why }) => why && element('p', { class: 'hint' }, `${id} leads for now: ${why}.`))),
     element('div', null, members.map(({ id, shortage }) =>
       shortage && element('p', { class: 'shortage' }, `${id} has no space for more data: ${shortage}.`))),
     element('div', null, members.map(({ id, fault }) => fault && element('p', { class: 'shortage' }, `${id}: ${fault}.`))),

@@ -249,6 +249,34 @@ class MemberCommandTest {
         assertEquals("node2 leads already\n", run("leader", "node2", "--endpoint", node).out);
     }
 
+    @Test
+    void when_prioritiesDiffer_then_statusShowsThem_andATransferToTheLeaderHolds() {
+        String status = """
+                {"leader":"node1","members":[{"id":"node1","role":"leader","leader_priority":%s,"leads_because":"%s"},
+                {"id":"node2","role":"follower","leader_priority":90},{"id":"node3","role":"unreachable"}]}""";
+        AtomicBoolean held = new AtomicBoolean();
+        String node = node(method -> {
+            held.compareAndSet(false, method.equals("POST"));
+            return new Answer(200, status.formatted(0, "node2 has a slow disk"));
+        });
+        String table = run("status", "--endpoint", node).out;
+        assertEquals(
+                List.of("PRIORITY", "0", "90", "-"),
+                table.lines()
+                        .skip(2)
+                        .limit(4)
+                        .map(line -> line.replaceAll(".* ", ""))
+                        .toList());
+        assertTrue(table.contains("\nnode1 leads for now: node2 has a slow disk\n"), table);
+        assertEquals(
+                "node1 leads already\nit ignores higher priorities for 10 minutes\n",
+                run("leader", "node1", "--endpoint", node).out);
+        assertTrue(held.get());
+
+        String equal = node(method -> new Answer(200, status.formatted(90, "")));
+        assertTrue(run("status", "--endpoint", equal).out.contains(" BEHIND\n"));
+    }
+
     /** Docker Compose makes host names with an underscore. */
     @Test
     @Tag("release:commands")

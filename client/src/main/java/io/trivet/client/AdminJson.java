@@ -94,7 +94,9 @@ final class AdminJson {
                         json.path("damaged").asBoolean(),
                         json.has("check") ? check(json.path("check")) : null,
                         json.has("repair") ? repair(json.path("repair")) : null),
-                json.path("votes").asBoolean(!observer && !role.equals("learner"))); // older nodes omit it
+                json.path("votes").asBoolean(!observer && !role.equals("learner")), // older nodes omit it
+                json.has("leader_priority") ? json.path("leader_priority").asInt() : null,
+                json.path("leads_because").asText(""));
     }
 
     private static Integrity.Check check(JsonNode json) {

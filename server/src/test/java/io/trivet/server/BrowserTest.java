@@ -246,6 +246,24 @@ class BrowserTest {
     }
 
     @Test
+    void when_prioritiesDiffer_then_thePageShowsThem_andWhyTheLeaderStays() throws Exception {
+        try (TestCluster cluster = new TestCluster(Files.createDirectory(folder.resolve("priorities")))) {
+            browser.open(URI.create(TestTls.SCHEME + "://127.0.0.1:" + cluster.port(0) + "/ui/#cluster"));
+            browser.see("will go on if one node fails");
+            assertEquals("false", browser.run("return document.body.innerText.includes('priority')"));
+
+            cluster.stop(2);
+            cluster.restart(2, List.of("raft.leader_priority=90"));
+            Poll.until(() -> cluster.ask(0, "POST", "/v1/cluster/leader", "{\"to\":\"n0\"}")
+                            .status()
+                    == 200);
+            browser.see("Leader priority");
+            browser.see("n0 leads for now: n2 has a higher priority, but an operator's transfer holds");
+            browser.checkScreens("priorities");
+        }
+    }
+
+    @Test
     void when_memberStops_then_thePageSaysWhatToDo_andShowsTheLoadToOperatorsOnly() throws Exception {
         String root = "a-secret-of-32-characters-or-more";
         try (TestCluster cluster = new TestCluster(Files.createDirectory(folder.resolve("cluster")), root)) {

@@ -3,12 +3,14 @@ package io.trivet.server.cli;
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.Patience;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
+import io.trivet.server.raft.membership.LeaderPlacement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,9 +27,17 @@ final class LeaderCommand extends ClusterCommand {
     @Override
     protected void run() throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
-            String leader = client.status().leader();
+            ClusterStatus status = client.status();
+            String leader = status.leader();
             if (node != null) {
+                boolean holds = StatusCommand.prioritiesDiffer(status);
+                if (holds && node.equals(leader)) {
+                    transfer(client, node); // renews the hold
+                }
                 print(node.equals(leader) ? node + " leads already" : moved(client, leader, node));
+                if (holds) {
+                    print("it ignores higher priorities for " + LeaderPlacement.HOLD.toMinutes() + " minutes");
+                }
             } else if (leader != null) {
                 print(leader);
             } else {
@@ -36,8 +46,7 @@ final class LeaderCommand extends ClusterCommand {
         }
     }
 
-    private static String moved(TrivetClient client, @Nullable String before, String to)
-            throws ClusterException, InterruptedException {
+    private static void transfer(TrivetClient client, String to) throws ClusterException {
         try {
             client.transferLeadership(to);
         } catch (TrivetException e) {
@@ -45,6 +54,11 @@ final class LeaderCommand extends ClusterCommand {
                 throw new ClusterException(to + " does not lead: " + ClientFailure.detail(e));
             }
         }
+    }
+
+    private static String moved(TrivetClient client, @Nullable String before, String to)
+            throws ClusterException, InterruptedException {
+        transfer(client, to);
         String now = successor(client, before);
         if (to.equals(now)) {
             return to + " leads now" + (before == null ? "" : ", and " + before + " follows");

@@ -22,12 +22,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
 @Command(name = "status", description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.")
 final class StatusCommand extends ClusterCommand {
-    private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %-18s %9s%n";
+    private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %-18s %9s%s%n";
 
     private static final int SHOWN = 5;
 
@@ -58,7 +59,20 @@ final class StatusCommand extends ClusterCommand {
                 status.revision(),
                 level(status.level(), true),
                 status.node());
-        printf(ROW, "NODE", "ROLE", "HTTP", "RAFT", "APPLIED", "COMMITTED", "LAG", "LEVEL", "VERSION", "BEHIND");
+        boolean showsPriority = prioritiesDiffer(status);
+        printf(
+                ROW,
+                "NODE",
+                "ROLE",
+                "HTTP",
+                "RAFT",
+                "APPLIED",
+                "COMMITTED",
+                "LAG",
+                "LEVEL",
+                "VERSION",
+                "BEHIND",
+                showsPriority ? "  PRIORITY" : "");
         for (Member member : status.members()) {
             printf(
                     ROW,
@@ -71,9 +85,13 @@ final class StatusCommand extends ClusterCommand {
                     figure(member, member.lag()),
                     level(member.level(), member.http().equals(status.node().getAuthority())),
                     member.version().isEmpty() ? "-" : member.version(),
-                    behind(member));
+                    behind(member),
+                    showsPriority ? priority(member) : "");
         }
         for (Member member : status.members()) {
+            if (!member.leadsBecause().isEmpty()) {
+                printf("%s leads for now: %s%n", member.id(), member.leadsBecause());
+            }
             if (member.totalBytes() > 0) {
                 printf("%s is loading its data, %s%n", member.id(), MemberProgress.loaded(member));
             }
@@ -97,6 +115,19 @@ final class StatusCommand extends ClusterCommand {
             printf("%narchive: %s%n", describe(archive));
         }
         print(status.alerts().stream().filter(Alert::firing).toList());
+    }
+
+    static boolean prioritiesDiffer(ClusterStatus status) {
+        return status.members().stream()
+                        .map(Member::leaderPriority)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    private static String priority(Member member) {
+        return String.format(Locale.ROOT, "%10s", Objects.toString(member.leaderPriority(), "-"));
     }
 
     private static String describe(ClusterStatus.Archive archive) {

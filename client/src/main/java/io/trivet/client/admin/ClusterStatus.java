@@ -118,6 +118,8 @@ public record ClusterStatus(
      * @param behind the age of the oldest acknowledged write that it may lack, also while it is unreachable; null if that is unknown
      * @param fault that its disk hangs, or its data is damaged; empty otherwise
      * @param votes whether it is a voter, even while it is unreachable
+     * @param leaderPriority its {@code raft.leader_priority}; null if it is unreachable, or the asked node is older than 0.7.0
+     * @param leadsBecause why this leader does not hand over to a voter with a higher priority; empty otherwise
      */
     public record Member(
             String id,
@@ -136,7 +138,50 @@ public record ClusterStatus(
             @Nullable Duration behind,
             String fault,
             Integrity integrity,
-            boolean votes) {
+            boolean votes,
+            @Nullable Integer leaderPriority,
+            String leadsBecause) {
+
+        /** One whose priority is unknown. */
+        public Member(
+                String id,
+                String raft,
+                String http,
+                String role,
+                long appliedIndex,
+                long committedIndex,
+                long lag,
+                String version,
+                int level,
+                String shortage,
+                boolean observer,
+                long loadedBytes,
+                long totalBytes,
+                @Nullable Duration behind,
+                String fault,
+                Integrity integrity,
+                boolean votes) {
+            this(
+                    id,
+                    raft,
+                    http,
+                    role,
+                    appliedIndex,
+                    committedIndex,
+                    lag,
+                    version,
+                    level,
+                    shortage,
+                    observer,
+                    loadedBytes,
+                    totalBytes,
+                    behind,
+                    fault,
+                    integrity,
+                    votes,
+                    null,
+                    "");
+        }
 
         /** One without a fault. */
         public Member(

@@ -75,7 +75,11 @@ public final class ClusterHandler {
                     .put("committed_index", status.committedIndex())
                     .put("lag", view.lag())
                     .put("version", status.version())
-                    .put("level", status.level());
+                    .put("level", status.level())
+                    .put("leader_priority", view.priority());
+        }
+        if (status.role() == Role.LEADER && !status.candidacy().deferral().isEmpty()) {
+            node.put("leads_because", status.candidacy().deferral());
         }
         node.put("behind_seconds", behind == null ? null : BigDecimal.valueOf(behind.toMillis(), 3));
         node.put("votes", cluster.hasVote(view.member()));
