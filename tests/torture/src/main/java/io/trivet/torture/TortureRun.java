@@ -74,6 +74,9 @@ final class TortureRun {
     /** Draws the archiver's faults, as a client's number draws its steps. */
     private static final int ARCHIVER = 8000;
 
+    /** Draws the nodes' leader priorities. */
+    private static final int PRIORITIES = 8001;
+
     /** Begin the keys that change also without a recorded call. */
     private static final List<String> UNRECORDED =
             List.of(MultiKeyClient.FILLER, ExpiringClient.PREFIX, LockClient.PREFIX, FaultRunner.KEYS);
@@ -108,6 +111,7 @@ final class TortureRun {
         TortureResult result;
         try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {
             prelude.ifPresent(first -> first.prepare(cluster));
+            prioritize(cluster);
             cluster.startAll();
             cluster.awaitReady(START);
             observe(cluster);
@@ -139,6 +143,18 @@ final class TortureRun {
     private FaultChoice choice() {
         FaultChoice named = FaultChoice.named(options.faults);
         return options.holdLevel ? named.atAHeldLevel() : named;
+    }
+
+    /** With few values, so that some nodes are equal. */
+    private void prioritize(LocalCluster cluster) {
+        Random random = options.random(PRIORITIES);
+        Map<String, Integer> priorities = new LinkedHashMap<>();
+        for (NodeProcess node : cluster.nodes()) {
+            int priority = 25 * random.nextInt(5);
+            node.prioritize(priority);
+            priorities.put(node.id(), priority);
+        }
+        notes.add("leader priorities: " + priorities);
     }
 
     private void observe(LocalCluster cluster) {
@@ -298,6 +314,10 @@ final class TortureRun {
                 "all replicas hold the same, byte for byte",
                 unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
         checks.put(NO_REPAIR, faults.falseAlarms());
+        notes.add("transfers to a higher priority: "
+                + cluster.nodes().stream()
+                        .mapToLong(node -> node.logged("as it has the higher priority"))
+                        .sum());
         problems.addAll(faults.problems());
         problems.forEach(problem -> notes.add("not as planned, which may be why: " + problem));
         check(load, watchers, leaders.leaderSpans(), faults.events(), end);

@@ -30,6 +30,7 @@ public final class NodeProcess {
     private @Nullable Process process;
     private boolean paused;
     private List<String> configured = List.of();
+    private List<String> priority = List.of();
     private int starts;
 
     NodeProcess(NodeSetup setup, ProjectRoot release) {
@@ -103,6 +104,11 @@ public final class NodeProcess {
         configured = options;
     }
 
+    /** Sets its leader priority, from its next start on. An earlier release lacks the setting, and runs without it. */
+    public synchronized void prioritize(int leaderPriority) {
+        priority = List.of("--set", "raft.leader_priority=" + leaderPriority);
+    }
+
     /** How often it was started. */
     public synchronized int starts() {
         return starts;
@@ -125,6 +131,7 @@ public final class NodeProcess {
                 "server",
                 "--config",
                 setup.config().toString()));
+        command.addAll(release.equals(ProjectRoot.find()) ? priority : List.of());
         command.addAll(configured);
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
