@@ -66,13 +66,16 @@ public final class LeaderPlacement {
     }
 
     /** This node has asked all members for their status. */
-    void probed(ClusterStatus cluster) {
+    synchronized void probed(ClusterStatus cluster) {
         unreachable = cluster.members().stream()
                 .filter(member -> member.status().role() == Role.UNREACHABLE)
                 .map(member -> member.member().id())
                 .toList();
         MemberView leading = cluster.member(cluster.leader());
-        mayOutrank = leading != null && leading.priority() < priority;
+        mayOutrank = leading == null
+                || leading.status().role() == Role.UNREACHABLE
+                || (leader != null && !leader.equals(cluster.leader()))
+                || leading.priority() < priority;
     }
 
     /** Whether this node may have a higher priority than the leader. It then has to find out often which members it reaches. */

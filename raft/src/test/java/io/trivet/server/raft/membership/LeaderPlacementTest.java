@@ -264,6 +264,23 @@ class LeaderPlacementTest {
         assertFalse(follower.mayOutrankLeader());
     }
 
+    /** Otherwise it would go on reporting that it does not reach the leader, and its probation would not begin. */
+    @Test
+    void when_aProbeTellsNothingOfTheLeader_then_aFollowerProbesOn() {
+        LeaderPlacement follower = new LeaderPlacement(clock, "other", 50);
+        follower.ledBy("far");
+        follower.probed(statusAfter(() -> far.role = Role.UNREACHABLE));
+        assertTrue(follower.mayOutrankLeader(), "the leader has not responded");
+        follower.probed(statusAfter(() -> far.role = Role.FOLLOWER));
+        assertTrue(follower.mayOutrankLeader(), "the leader tries a transfer");
+
+        far.role = Role.LEADER;
+        far.priority = 50;
+        follower.ledBy("best");
+        follower.probed(status());
+        assertTrue(follower.mayOutrankLeader(), "the responses are older than the leader");
+    }
+
     private void lose(String successor) {
         placement.ledBy("best");
         placement.ledBy(successor);
