@@ -277,6 +277,35 @@ class MemberCommandTest {
         assertTrue(run("status", "--endpoint", equal).out.contains(" BEHIND\n"));
     }
 
+    @Test
+    void when_aVoterThatIsDownMayHaveAHigherPriority_then_aTransferToTheLeaderHolds() {
+        AtomicBoolean held = new AtomicBoolean();
+        String node = node(method -> {
+            held.compareAndSet(false, method.equals("POST"));
+            return new Answer(200, """
+                    {"leader":"node1","members":[{"id":"node1","role":"leader","leader_priority":50},
+                    {"id":"node2","role":"unreachable"}]}""");
+        });
+        assertEquals("node1 leads already\n", run("leader", "node1", "--endpoint", node).out);
+        assertTrue(held.get());
+    }
+
+    /** A leader before 0.7.0 asks for none, and the request of a later one may be lost. */
+    @Test
+    void when_theLeaderHasMovedToALowerPriority_then_theCommandAsksForTheHoldThatItReports() {
+        AtomicInteger transfers = new AtomicInteger();
+        String node = node(method -> {
+            int made = transfers.addAndGet(method.equals("POST") ? 1 : 0);
+            return new Answer(200, """
+                    {"leader":"%s","members":[{"id":"node1","leader_priority":50},
+                    {"id":"node2","leader_priority":0}]}""".formatted(made == 0 ? "node1" : "node2"));
+        });
+        assertEquals(
+                "node2 leads now, and node1 follows\nit ignores higher priorities for 10 minutes\n",
+                run("leader", "node2", "--endpoint", node).out);
+        assertEquals(2, transfers.get());
+    }
+
     /** Docker Compose makes host names with an underscore. */
     @Test
     @Tag("release:commands")

@@ -30,12 +30,13 @@ final class LeaderCommand extends ClusterCommand {
             ClusterStatus status = client.status();
             String leader = status.leader();
             if (node != null) {
-                boolean holds = StatusCommand.prioritiesDiffer(status);
-                if (holds && node.equals(leader)) {
-                    transfer(client, node); // renews the hold
+                boolean leads = node.equals(leader);
+                print(leads ? node + " leads already" : moved(client, leader, node));
+                boolean differ = StatusCommand.prioritiesDiffer(status);
+                if (differ || (leads && lacksAPriority(status))) {
+                    transfer(client, node); // starts or renews the hold, whatever the previous leader did
                 }
-                print(node.equals(leader) ? node + " leads already" : moved(client, leader, node));
-                if (holds) {
+                if (differ) {
                     print("it ignores higher priorities for " + LeaderPlacement.HOLD.toMinutes() + " minutes");
                 }
             } else if (leader != null) {
@@ -44,6 +45,14 @@ final class LeaderCommand extends ClusterCommand {
                 throw new ClusterException("the cluster has no leader");
             }
         }
+    }
+
+    /** A member that is down may return with a higher one. A node before 0.7.0 reports none at all. */
+    private static boolean lacksAPriority(ClusterStatus status) {
+        long known = status.members().stream()
+                .filter(member -> member.leaderPriority() != null)
+                .count();
+        return known > 0 && known < status.members().size();
     }
 
     private static void transfer(TrivetClient client, String to) throws ClusterException {
