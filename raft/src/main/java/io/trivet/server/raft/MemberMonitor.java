@@ -7,6 +7,8 @@ import io.trivet.server.raft.membership.LagMonitor;
 import io.trivet.server.raft.membership.Proposer;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.snapshot.SnapshotSchedule;
 import io.trivet.statemachine.command.Command;
 import java.time.Duration;
@@ -74,7 +76,7 @@ final class MemberMonitor implements Runnable {
             lag.reset();
             snapshots.reset();
             metrics.reset();
-            if (context.placement().mayOutrankLeader()) {
+            if (context.placement().mayOutrankLeader() && isFollower()) {
                 context.ask(); // for this node's own status
             }
             return;
@@ -91,6 +93,11 @@ final class MemberMonitor implements Runnable {
             // It changes nothing. Without a new entry no member could take a snapshot, and delete the last.
             proposer.proposeHere(new Command.Compact(0), Deadline.after(INTERVAL, context.scheduler()));
         }
+    }
+
+    private boolean isFollower() {
+        MemberStatus own = context.status().get();
+        return own.role() == Role.FOLLOWER && own.leader() != null;
     }
 
     private void updateSpaceAndLevel(ClusterStatus found) {

@@ -445,6 +445,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
      */
     public void handOver() {
         Duration timeout = config.raft().transferTimeout();
+        context.placement().withdraw();
         try {
             admin.handOverLeadership(timeout.dividedBy(3), Deadline.after(timeout, scheduler))
                     .get(timeout.toMillis() + 500, TimeUnit.MILLISECONDS);

@@ -43,11 +43,11 @@ public final class LeaderPlacement {
 
     private final Scheduler scheduler;
     private final String self;
-    private final int priority;
     private final Deque<Change> changes = new ArrayDeque<>();
     private final Map<String, Long> fitSince = new HashMap<>();
     private @Nullable String leader;
     private long heldUntil;
+    private volatile int priority;
     private volatile List<String> unreachable = List.of();
     private volatile boolean mayOutrank;
     private volatile String deferral = "";
@@ -100,6 +100,11 @@ public final class LeaderPlacement {
     /** An operator has made this node the leader. Ends early if another one leads. */
     synchronized void hold() {
         heldUntil = scheduler.nanoTime() + HOLD.toNanos();
+    }
+
+    /** This node is stopping. It reports the lowest priority from now on, so that no leader prefers it. */
+    public void withdraw() {
+        priority = 0;
     }
 
     /** A member has not taken over. The attempt has delayed writes. */

@@ -51,13 +51,16 @@ final class LeadershipTransfer {
     }
 
     /**
-     * As {@link #start}, for a transfer that can wait. It does not begin while an entry is still in flight, whose outcome would be unknown,
-     * or while JRaft is busy. The future then completes with false.
+     * As {@link #start}, for a transfer that can wait. It fails if an entry is still in flight, whose outcome would be unknown. While
+     * JRaft is busy, it completes with false.
      */
     CompletableFuture<Boolean> offer(Address to, Duration patience, Deadline deadline) {
         AtomicBoolean hasBegun = new AtomicBoolean();
         return start(to, patience, deadline, () -> {
-                    hasBegun.set(drain.isDrained() && node.transferLeadership(to) == null);
+                    if (!drain.isDrained()) {
+                        throw FailureException.unavailable(Cause.TRANSFER_FAILED, "writes in flight take too long");
+                    }
+                    hasBegun.set(node.transferLeadership(to) == null);
                     return hasBegun.get() ? await(null, deadline) : CompletableFuture.completedFuture(null);
                 })
                 .thenApply(done -> hasBegun.get());

@@ -281,6 +281,12 @@ class LeaderPlacementTest {
         assertTrue(follower.mayOutrankLeader(), "the responses are older than the leader");
     }
 
+    @Test
+    void when_aNodeStops_then_noLeaderPrefersIt() {
+        placement.withdraw();
+        assertEquals(0, placement.candidacy().priority());
+    }
+
     private void lose(String successor) {
         placement.ledBy("best");
         placement.ledBy(successor);

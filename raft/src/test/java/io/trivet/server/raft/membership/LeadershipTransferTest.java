@@ -76,7 +76,7 @@ class LeadershipTransferTest {
     void when_anEntryHangs_then_anOfferIsGivenUp_andTheEntryIsNot() {
         CompletableFuture<Void> entry = new CompletableFuture<>();
         drain.append(() -> entry);
-        assertEquals(false, offer().getNow(null));
+        assertTrue(offer().isCompletedExceptionally());
         assertTrue(node.leads && takesEntries());
 
         entry.complete(null);
