@@ -7,6 +7,8 @@ import io.trivet.statemachine.list.Lister;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.LongValues;
+import io.trivet.statemachine.usage.Usage;
+import io.trivet.statemachine.usage.UsageScan;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,25 @@ public final class HeldView implements AutoCloseable {
                     return into;
                 })
                 != null;
+    }
+
+    /**
+     * Does all steps of a scan, which may take many seconds. Returns null after {@link Store#replaceWith}, which waits only for a step.
+     *
+     * @param beforeStep may throw to end the scan
+     */
+    public @Nullable Usage usage(UsageScan scan, Runnable beforeStep) {
+        while (scan.result() == null) {
+            beforeStep.run();
+            if (ifHeld(live -> {
+                        scan.step(view);
+                        return scan;
+                    })
+                    == null) {
+                return null;
+            }
+        }
+        return scan.result();
     }
 
     /** Null if the view has ended. */

@@ -572,7 +572,12 @@ public final class Database implements RowSource, AutoCloseable {
 
         /** The rows from a key on, for a pass over the whole store: it displaces nothing from the block cache. */
         public Cursor uncachedRows(Family family, byte[] from) {
-            return cursor(family, from, null, false);
+            return uncachedRows(family, from, null);
+        }
+
+        /** The same before a key, null for no end. */
+        public Cursor uncachedRows(Family family, byte[] from, byte @Nullable [] before) {
+            return cursor(family, from, before, false);
         }
 
         private Cursor cursor(Family family, byte[] from, byte @Nullable [] before, boolean fillsCache) {

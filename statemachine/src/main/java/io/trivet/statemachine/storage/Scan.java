@@ -19,6 +19,9 @@ final class Scan implements AutoCloseable {
         Scan open(byte[] from, byte @Nullable [] before, int maxPassed);
     }
 
+    /** A pass over the whole store would otherwise need a system call for each block. */
+    private static final int READAHEAD_BYTES = 128 << 10;
+
     private final Path folder;
     private final ReadOptions options = new ReadOptions();
     private final Slice start;
@@ -43,7 +46,8 @@ final class Scan implements AutoCloseable {
         start = new Slice(from);
         options.setIterateLowerBound(start)
                 .setMaxSkippableInternalKeys(maxPassed)
-                .setFillCache(fillsCache);
+                .setFillCache(fillsCache)
+                .setReadaheadSize(fillsCache ? 0 : READAHEAD_BYTES);
         end = before == null ? null : new Slice(before);
         if (end != null) {
             options.setIterateUpperBound(end);

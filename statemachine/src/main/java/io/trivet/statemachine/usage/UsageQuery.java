@@ -1,0 +1,21 @@
+package io.trivet.statemachine.usage;
+
+import io.trivet.statemachine.command.KeyRange;
+import java.util.List;
+
+/**
+ * Which keys to sum up, and how.
+ *
+ * @param prefix of all keys that count; it need not end with a slash
+ * @param readable keys outside these ranges count nowhere
+ * @param depth how many levels of prefixes to report. Each slash after {@code prefix} ends a level, unless the key begins with it
+ * @param limit how many prefixes to report, of all levels together
+ */
+public record UsageQuery(byte[] prefix, List<KeyRange> readable, int depth, int limit) {
+    /** Shows {@code /registry/pods/} of a Kubernetes cluster. */
+    public static final int DEFAULT_DEPTH = 2;
+
+    public static final int MAX_DEPTH = 20;
+    public static final int DEFAULT_LIMIT = 20;
+    public static final int MAX_LIMIT = 200;
+}
