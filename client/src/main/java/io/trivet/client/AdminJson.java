@@ -11,6 +11,7 @@ import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
@@ -262,6 +263,35 @@ final class AdminJson {
                 Json.instant(json.path("modified").textValue()),
                 Json.millis(json.path("remaining").textValue()),
                 json.path("lease").textValue());
+    }
+
+    static StoreUsage usage(JsonNode json) {
+        JsonNode files = json.path("files");
+        return new StoreUsage(
+                json.path("revision").asLong(),
+                prefixUsage(json),
+                all(json.path("records"), key -> new StoreUsage.Key(Json.key(key, "key"), size(key))),
+                json.path("history_revision").asLong(),
+                json.at("/retention/revisions_left").asLong(),
+                Objects.requireNonNullElse(
+                        Json.millis(json.at("/retention/min_age").textValue()), Duration.ZERO),
+                files.isObject()
+                        ? new StoreUsage.Files(
+                                files.path("bytes").asLong(),
+                                files.path("max_bytes").asLong())
+                        : null);
+    }
+
+    private static StoreUsage.Prefix prefixUsage(JsonNode json) {
+        return new StoreUsage.Prefix(
+                Json.key(json, "prefix"), size(json), all(json.path("prefixes"), AdminJson::prefixUsage));
+    }
+
+    private static StoreUsage.Size size(JsonNode json) {
+        return new StoreUsage.Size(
+                json.path("keys").asLong(),
+                json.path("bytes").asLong(),
+                json.path("history_bytes").asLong());
     }
 
     static <T> List<T> all(JsonNode list, Function<JsonNode, T> type) {

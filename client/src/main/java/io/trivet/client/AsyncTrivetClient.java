@@ -10,6 +10,7 @@ import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.LogPage;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
@@ -59,6 +60,9 @@ public final class AsyncTrivetClient {
     private static final String TOKENS = "/v1/auth/tokens";
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String BYTES = "application/octet-stream";
+
+    /** A node ends a scan of its store after 60 s at the latest. */
+    private static final Duration SCAN = Duration.ofSeconds(65);
 
     private final Transport transport;
     private final Duration timeout;
@@ -277,6 +281,18 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<LockList> locks(Range range, Consumer<ListOptions> options) {
         return send(rangeRead(LOCKS, range, filled(new ListOptions(), options)), AdminJson::locks);
+    }
+
+    public CompletableFuture<StoreUsage> usage(String prefix, int depth, int limit, Consumer<ReadOptions<?>> options) {
+        GetOptions chosen = filled(new GetOptions(), options);
+        Call call = new Call(Kind.READ, "GET", "/v1/usage", chosen.timeoutOr(timeout))
+                .query("prefix", Keys.bytes(prefix))
+                .query("depth", String.valueOf(depth))
+                .query("limit", String.valueOf(limit))
+                .preparedIn(chosen.timeoutOr(SCAN))
+                .withoutTimeoutParameter();
+        chosen.addTo(call);
+        return send(call, AdminJson::usage);
     }
 
     public CompletableFuture<ClusterStatus> status() {

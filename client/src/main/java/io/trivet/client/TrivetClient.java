@@ -8,6 +8,7 @@ import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.LogPage;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Transport;
@@ -239,6 +240,21 @@ public final class TrivetClient implements AutoCloseable {
     /** The same with another limit, or as a stale read. The other options are only for records. */
     public LockList locks(Range range, Consumer<ListOptions> options) {
         return read(async.locks(range, options));
+    }
+
+    /** What fills the store: the 20 largest prefixes, of two levels after this one. The node scans all their keys, for up to a minute. */
+    public StoreUsage usage(String prefix) {
+        return usage(prefix, 2, 20, o -> {});
+    }
+
+    /**
+     * The same, also as a stale read. It cannot read a past revision.
+     *
+     * @param depth how many levels of prefixes, each up to the next slash: 0 to 20
+     * @param limit how many prefixes in all: 1 to 200
+     */
+    public StoreUsage usage(String prefix, int depth, int limit, Consumer<ReadOptions<?>> options) {
+        return read(async.usage(prefix, depth, limit, options));
     }
 
     /** The members, and who leads, as one node finds it. Each node is asked once, until one knows a leader. */
