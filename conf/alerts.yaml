@@ -46,21 +46,21 @@ groups:
           summary: "{{ $labels.member }} may lack more than 10 seconds of writes"
           runbook: docs/troubleshooting.md#a-member-is-behind
       - alert: TrivetClientsRefused
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",route!~"none",status="503"}[1m])) > 0
+        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",route!~"none",status="503"}[1m])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has refused requests because it could not serve them"
           runbook: docs/troubleshooting.md#clients-get-503
       - alert: TrivetClientsThrottled
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",status="429"}[1m])) > 0
+        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",status="429"}[1m])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has refused requests because of a limit"
           runbook: docs/troubleshooting.md#clients-get-429
       - alert: TrivetClientsDenied
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load",status=~"401|403"}[1m])) > 0.1
+        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",status=~"401|403"}[1m])) > 0.1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -134,7 +134,7 @@ groups:
         expr: trivet_space_short == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no space for more data, and clients get 507 for writes"
+          summary: "{{ $labels.instance }} has no space for more data, and clients get 507 for writes; trivet usage shows what fills the store"
           runbook: docs/troubleshooting.md#space-is-short
       - alert: TrivetDiskNearlyFull
         expr: trivet_disk_free_bytes < 2000000000

@@ -13,10 +13,12 @@ import { beat, onPulse, state } from './pulse.js'
 import { current } from './route.js'
 import './sign-in.js'
 import { tokensView } from './tokens.js'
+import { usageView } from './usage.js'
 
 // Each makes an object with an `element`; `navigate(parameters)`, called whenever the address has changed; `pulse(state)`; and `close()`.
 const VIEWS = {
   keys: keysView, changes: changesView, locks: locksView, leases: leasesView, cluster: clusterView, tokens: tokensView, help: helpView,
+  usage: usageView,
 }
 
 const main = document.getElementById('main')

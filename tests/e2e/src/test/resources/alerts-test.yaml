@@ -315,7 +315,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
-              summary: b has no space for more data, and clients get 507 for writes
+              summary: b has no space for more data, and clients get 507 for writes; trivet usage shows what fills the store
               runbook: docs/troubleshooting.md#space-is-short
       - eval_time: 10m
         alertname: TrivetDiskNearlyFull

@@ -23,6 +23,7 @@ import io.trivet.server.service.LogService;
 import io.trivet.server.service.Retention;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.usage.UsageService;
 import io.trivet.server.service.watch.WatchQuota;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.statemachine.Store;
@@ -107,6 +108,7 @@ final class Serving {
         LockService locks = local.opened(new LockService(
                 scheduler, keys, raft.log(), store, workers, config.limits().maxWaits(), metrics));
         WatchService watches = local.opened(startWatches(keys));
+        UsageService usage = local.opened(new UsageService(scheduler, keys, store, config));
         local.opened(http::sendAway);
         LeaseService leases = new LeaseService(keys, store, workers);
         TokenService tokens = new TokenService(keys, store);
@@ -114,7 +116,8 @@ final class Serving {
                 scheduler, InstantSource.system(), cluster.formation().id(), metrics);
         http.serve(
                 new Services(
-                        scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens),
+                        scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens,
+                        usage),
                 startMonitor());
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();

@@ -46,6 +46,7 @@ class AccessTest {
         call("GET /v1/kv/{key}", "read", "/v1/kv/$k", "");
         call("PUT /v1/kv/{key}", "write", "/v1/kv/$t", "v");
         call("DELETE /v1/kv/{key}", "write", "/v1/kv/$gone", "");
+        call("GET /v1/usage", "read something", "/v1/usage?prefix=$", "");
         call("GET /v1/leases", "read everything", "/v1/leases", "");
         call("POST /v1/leases", "write something", "/v1/leases", "{'ttl':'10s'}");
         call("GET /v1/leases/{key}", "read", "/v1/leases/LEASE", "");
@@ -388,6 +389,20 @@ class AccessTest {
         String seen = send(TOKENS.get("read"), "GET", "/v1/locks", "").body();
         assertTrue(seen.contains("in/listed") && !seen.contains("out/"), seen);
         assertTrue(send(ROOT, "GET", "/v1/locks", "").body().contains("out/listed"));
+    }
+
+    @Test
+    void when_usageIsRequested_then_onlyTheTokensKeysCount() throws Exception {
+        String token = token("{'access':'read','prefix':'used/own/'},{'access':'write','key':'used/key'}");
+        for (String key : List.of("used/key", "used/own/a", "used/own/a", "used/other", "used/other")) {
+            send(ROOT, "PUT", "/v1/kv/" + key, "12");
+        }
+        JsonNode seen = JSON.readTree(send(token, "GET", "/v1/usage", "").body());
+        assertEquals("2 22 12", seen.get("keys") + " " + seen.get("bytes") + " " + seen.get("history_bytes"));
+        assertFalse(seen.has("files") || seen.toString().contains("other"), seen::toString);
+        String all = send(TOKENS.get("read everything"), "GET", "/v1/usage?prefix=used/", "")
+                .body();
+        assertTrue(all.contains("used/other") && all.contains("\"files\""), all);
     }
 
     @Test

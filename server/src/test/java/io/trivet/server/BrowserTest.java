@@ -138,6 +138,33 @@ class BrowserTest {
     }
 
     @Test
+    void when_aPrefixIsClicked_then_itsUsageIsDrawn_andKeysStayText() throws Exception {
+        put("du/pods/%3Cimg%20src=x%3E/a", "x".repeat(3000));
+        put("du/pods/%FF%E2%80%AE/a", "x".repeat(2000));
+        put("du/pods/%FF%E2%80%AE/a", "x".repeat(2000));
+        put("du/gone/a", "x".repeat(1500));
+        put("du/plain", "x".repeat(500));
+        node.send("DELETE", "/v1/kv/du/gone/a", null);
+        browser.open(node.uri("/ui/#keys"));
+        browser.click("Usage");
+        browser.click("du/");
+        browser.see("du/pods/<img src=x>/3.0 KiB1 key");
+        browser.see("du/gone/1.5 KiBdeleted · 1.5 KiB history");
+        browser.see("the rest508 bytes");
+        assertEquals("0", browser.run("return document.querySelectorAll('main img').length"));
+        String width = browser.run("return document.querySelector('.bar .past').getBBox().width");
+        assertEquals(7049.0 / 9066, Double.parseDouble(width), 0.001);
+        browser.checkScreens("usage");
+        browser.run("document.querySelector('.sizes ul ul a').click()");
+        browser.see("2.0 KiB in 1 key, and 2.0 KiB of history");
+        assertEquals("#usage?prefix=du/pods/%FF%E2%80%AE/", browser.run("return location.hash"));
+        assertEquals("#usage", browser.run("""
+                return import('./alerts.js').then(({ alertList }) =>
+                  alertList([{ section: 'space-is-short', title: 'Space is short', severity: 'critical', since: 0 }])
+                    .querySelector('a + a').hash)"""));
+    }
+
+    @Test
     void when_somethingChanges_then_itIsSeenAtOnce() {
         browser.open(node.uri("/ui/#changes?prefix=live/"));
         browser.see("Live.");

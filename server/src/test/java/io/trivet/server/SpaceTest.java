@@ -40,6 +40,8 @@ class SpaceTest {
                 String status = node.send("GET", "/v1/cluster", null).body();
                 assertTrue(status.contains("\"shortage\":\"its store takes "), status);
 
+                String usage = node.send("GET", "/v1/usage", null).body();
+                assertTrue(usage.contains("{\"prefix\":\"large/\",\"keys\":" + keys + ","), usage);
                 assertEquals(200, node.send("GET", "/v1/kv/large/0", null).statusCode());
                 assertEquals(
                         204, node.send("DELETE", "/v1/kv?prefix=large/", null).statusCode());

@@ -37,6 +37,7 @@ import io.trivet.server.http.v1.LogLevelHandler;
 import io.trivet.server.http.v1.SnapshotHandler;
 import io.trivet.server.http.v1.TakeoverHandler;
 import io.trivet.server.http.v1.TransactionHandler;
+import io.trivet.server.http.v1.UsageHandler;
 import io.trivet.server.http.v1.WatchHandler;
 import io.trivet.server.service.KeyValueService;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ final class Routes {
     private static final String[] WHICH_LOCKS = {
         "prefix", "start", "end", "limit", "consistency", "max_stale", "timeout"
     };
+    private static final String[] WHICH_USAGE = {"prefix", "depth", "limit", "consistency", "max_stale", "timeout"};
     private static final String[] WHICH_LOCK = {"token", "timeout"};
     private static final String GET = "/get";
     private static final String SET = "/set";
@@ -131,6 +133,7 @@ final class Routes {
         LeaseHandler lease = new LeaseHandler(keys, services.leases(), services.lists(), writes);
         LockHandler lock = new LockHandler(keys, services.locks(), writes);
         LockListHandler lockList = new LockListHandler(services.lists());
+        UsageHandler usage = new UsageHandler(services.usage());
         TransactionHandler transaction = new TransactionHandler(keys, writes);
         WatchHandler watch = new WatchHandler(services, answers);
         ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
@@ -162,6 +165,7 @@ final class Routes {
                         .headers(LOCK, IDEMPOTENCY_KEY)
                         .body(BodyLimit.ofTransaction(limits)),
                 read(WATCH, Rule.IN_HANDLER, watch::get).methods("GET").query(HOW_TO_WATCH),
+                read(UsageHandler.PATH, Rule.IN_HANDLER, usage::get).query(WHICH_USAGE),
                 read(LEASES, Rule.READ_ALL, lease::list).query("timeout"),
                 write("POST", LEASES, Rule.IN_HANDLER, lease::grant).headers(LOCK, IDEMPOTENCY_KEY),
                 read(LEASE, Rule.IN_HANDLER, lease::get).query("timeout"),
@@ -277,6 +281,7 @@ final class Routes {
                 || path.equals(LIST)
                 || path.equals(TRANSACTION)
                 || path.equals(WATCH)
+                || path.equals(UsageHandler.PATH)
                 || path.startsWith(RECORDS)
                 || path.startsWith(LEASES)
                 || path.equals(LockListHandler.PATH)

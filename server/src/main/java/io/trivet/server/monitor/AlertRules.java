@@ -176,7 +176,7 @@ final class AlertRules {
                     Quantities.SPACE_SHORT.is(1),
                     ZERO,
                     SPACE,
-                    "{{ $labels.instance }} has no space for more data, and clients get 507 for writes"),
+                    "{{ $labels.instance }} has no space for more data, and clients get 507 for writes; trivet usage shows what fills the store"),
             new AlertRule(
                     "TrivetDiskNearlyFull",
                     WARNING,

@@ -7,9 +7,9 @@ final class Selectors {
     private static final Selector REQUESTS = Selector.of("trivet.http.request");
     private static final String KEYS = "/v1/kv|/v1/kv/[{]key}";
 
-    /** Without the requests of probes, Prometheus, {@code trivet status} and the web page's charts. */
+    /** Without the requests of probes, Prometheus, {@code trivet status}, {@code trivet usage} and the web page's charts. */
     static final Selector OF_CLIENTS =
-            REQUESTS.whereNot("route", "/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load");
+            REQUESTS.whereNot("route", "/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage");
 
     /** Without the reads that wait for a change. */
     static final Selector READS = REQUESTS.where("route", KEYS)

@@ -358,7 +358,7 @@ public final class KeyValueService {
     }
 
     /** The same for a read that the store does itself. */
-    <T extends @Nullable Object> T fromStore(Supplier<T> read) {
+    public <T extends @Nullable Object> T fromStore(Supplier<T> read) {
         try {
             return read.get();
         } catch (StoreException e) {

@@ -36,7 +36,19 @@ public final class ServedCalls {
         NodeConfig config = ConfigLoader.load(null, List.of());
         return Routes.of(
                 new Services(
-                        SystemScheduler.INSTANCE, keys, null, null, null, null, null, null, null, null, null, null),
+                        SystemScheduler.INSTANCE,
+                        keys,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null),
                 null,
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),

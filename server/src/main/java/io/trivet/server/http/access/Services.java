@@ -11,6 +11,7 @@ import io.trivet.server.service.LockService;
 import io.trivet.server.service.LogService;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.usage.UsageService;
 import io.trivet.server.service.watch.WatchService;
 
 /**
@@ -30,4 +31,5 @@ public record Services(
         BackupService backups,
         LogService log,
         ArchiveProgress archive,
-        TokenService tokens) {}
+        TokenService tokens,
+        UsageService usage) {}

@@ -55,6 +55,7 @@ public final class PageHandler {
             "route.js",
             "sign-in.js",
             "tokens.js",
+            "usage.js",
             "value-field.js",
             "value.js",
             "verdict.js",

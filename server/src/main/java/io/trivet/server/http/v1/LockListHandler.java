@@ -55,8 +55,8 @@ public final class LockListHandler {
         });
     }
 
-    /** Refuses a token that may read no key, because an empty list would tell it that no lock is held. */
-    private static List<KeyRange> readable(Authorization authorization) {
+    /** Refuses a token that may read no key, because an empty result would tell it that there is nothing. */
+    static List<KeyRange> readable(Authorization authorization) {
         authorization.requireSome(Access.READ);
         return authorization.allowsAll() ? List.of(KeyRange.ALL) : authorization.keys(Access.READ);
     }
