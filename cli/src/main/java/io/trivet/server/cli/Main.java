@@ -13,6 +13,7 @@ import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.cli.takeover.TakeoverCommand;
 import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
+import io.trivet.server.cli.usage.UsageCommand;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.OsError;
 import java.io.FileOutputStream;
@@ -102,6 +103,7 @@ public final class Main extends CommandGroup {
         List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
         withTerminal.add(new ExportCommand(terminal));
         withTerminal.add(new ImportCommand(terminal));
+        withTerminal.add(new UsageCommand(terminal));
         withTerminal.add(new TakeoverCommand(terminal));
         CommandLine commandLine = commandLine(withTerminal, arguments);
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {

@@ -1,0 +1,135 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.client.Keys;
+import io.trivet.client.TrivetClient;
+import io.trivet.server.cli.Main;
+import io.trivet.server.cli.records.Terminal;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code trivet usage}, and with it the Java client and {@code GET /v1/usage}. */
+@Tag("gate")
+class UsageCommandTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir
+    private static Path folder;
+
+    private static TestNode node;
+    private static TrivetClient client;
+
+    private record Ended(int code, String out, String err) {}
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = TestNode.settled(folder.resolve("node"));
+        client = TrivetClient.builder(node.uri("").toString()).build();
+        client.put("/registry/pods/a", "x".repeat(2032));
+        client.put("/registry/pods/a", "x".repeat(2032));
+        client.put("/registry/events/a", "x".repeat(82));
+        client.delete("/registry/events/a");
+        client.put(Keys.of(new byte[] {0x1b, (byte) 0xFF, '/'}), "1234567");
+        client.put("motd\u202e", "hi");
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    private static Ended runAt(String endpoint, String... arguments) {
+        List<String> all = new ArrayList<>(List.of("usage", "--endpoint", endpoint));
+        all.addAll(List.of(arguments));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StringWriter err = new StringWriter();
+        int code = Main.run(
+                new Terminal(InputStream.nullInputStream(), out, false),
+                new PrintWriter(err),
+                new PrintWriter(err),
+                all.toArray(String[]::new));
+        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString());
+    }
+
+    private static Ended run(String... arguments) {
+        return runAt(node.uri("").toString(), arguments);
+    }
+
+    @Test
+    void when_thereAreNoOptions_then_twoLevelsAreShown_withTheirHistory() {
+        assertEquals("""
+                     TOTAL    CURRENT    HISTORY       KEYS  PREFIX
+                   4.1 KiB    2.0 KiB    2.1 KiB          3  (all keys)
+                   4.1 KiB    2.0 KiB    2.1 KiB          1    /registry/
+                   4.0 KiB    2.0 KiB    2.0 KiB          1      /registry/pods/
+                     100 B        0 B      100 B          0      /registry/events/
+                      10 B       10 B        0 B          1    \\x1b\\xff/
+                       9 B        9 B        0 B          1    (the rest)
+
+                     TOTAL    CURRENT    HISTORY       KEYS  LARGEST RECORDS
+                   4.0 KiB    2.0 KiB    2.0 KiB          1  /registry/pods/a
+                     100 B        0 B      100 B          0  /registry/events/a
+                      10 B       10 B        0 B          1  \\x1b\\xff/
+                       9 B        9 B        0 B          1  motd\\u202e
+
+                These are the sizes of keys and values at revision 7.
+                The store's files take N of 1.0 TiB (limits.max_store) on this node.
+                The last of this history goes after 99998 more revisions (retention.revisions), once it is 5m old (retention.min_age).
+                It goes sooner if space is short, or by: etcdctl compaction 6
+                """, run().out.replaceAll("take .* of", "take N of"));
+    }
+
+    @Test
+    void when_jsonIsWanted_then_itIsThatOfTheApi_andABackupHasTheSameSizes() throws Exception {
+        ObjectNode api = (ObjectNode) JSON.readTree(
+                node.send("GET", "/v1/usage?prefix=/reg&depth=3&limit=2", null).body());
+        assertEquals(100, api.at("/prefixes/0/rest/history_bytes").asInt(), api::toString);
+        ObjectNode printed = (ObjectNode) JSON.readTree(run("/reg", "--depth=3", "--limit=2", "--json", "--stale").out);
+        assertEquals(api.without("files"), printed.without("files"));
+
+        Path file = folder.resolve("backup.trivet");
+        try (OutputStream backup = Files.newOutputStream(file)) {
+            client.backup(backup);
+        }
+        Ended saved = run("/reg", "--depth=3", "--limit=2", "--json", "--backup", file.toString());
+        assertEquals(api.without("retention"), JSON.readTree(saved.out), saved.err);
+    }
+
+    @Test
+    void when_inputIsWrong_then_itIsRefused() {
+        for (String option : List.of("--depth=21", "--limit=0", "--tmp=x")) {
+            assertEquals(2, run(option).code, option);
+        }
+        assertEquals(8, run("--backup", node.configFile().toString()).code);
+        for (String query : List.of("depth=21", "depth=-1", "limit=201", "revision=1")) {
+            assertEquals(400, node.send("GET", "/v1/usage?" + query, null).statusCode(), query);
+        }
+    }
+
+    @Test
+    void when_nodeLacksTheCall_then_theMessageSaysWhatToDo() {
+        try (PlayedNodes older = new PlayedNodes()) {
+            Ended ended = runAt(older.start(request -> new PlayedNodes.Answer(404, "{\"code\":\"no_such_route\"}")));
+            assertEquals(9, ended.code);
+            assertTrue(ended.err.contains("needs release 0.7.0"), ended.err);
+        }
+    }
+}
