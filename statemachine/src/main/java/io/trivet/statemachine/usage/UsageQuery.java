@@ -18,4 +18,9 @@ public record UsageQuery(byte[] prefix, List<KeyRange> readable, int depth, int 
     public static final int MAX_DEPTH = 20;
     public static final int DEFAULT_LIMIT = 20;
     public static final int MAX_LIMIT = 200;
+
+    /** Whether every key is readable. */
+    public boolean readsAll() {
+        return KeyRange.union(readable).stream().anyMatch(range -> range.contains(KeyRange.ALL));
+    }
 }

@@ -12,6 +12,7 @@ import io.trivet.server.service.usage.UsageService;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,12 +35,10 @@ public final class UsageHandler {
                 LockListHandler.readable(request.authorization()),
                 depth(parameters),
                 (int) ListHandler.limit(parameters, UsageQuery.MAX_LIMIT, UsageQuery.DEFAULT_LIMIT));
+        ReadOptions options = request.readOptions();
         // A large store takes longer than the default timeout.
-        Request timed = parameters.text("timeout") == null
-                ? request.withTimeout(request.limits().maxTimeout())
-                : request;
-        ReadOptions options = timed.readOptions();
-        return usage.scan(query, options, request.waitingClient(), request.executor())
+        Duration timeout = parameters.text("timeout") == null ? request.limits().maxTimeout() : options.timeout();
+        return usage.scan(query, options, timeout, request.waitingClient(), request.executor())
                 .thenApply(scanned -> {
                     Map<String, String> headers = new LinkedHashMap<>();
                     headers.put(

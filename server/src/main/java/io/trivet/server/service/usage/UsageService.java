@@ -10,7 +10,6 @@ import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import io.trivet.statemachine.usage.UsageScan;
@@ -18,11 +17,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the store for its {@link Usage}. Thread-safe. One scan runs at a time, on a thread of its own, and a few wait for it; more are
- * refused as overloaded. Only the running scan holds a view of the store. Futures fail with {@link FailureException}.
+ * Scans the store for its {@link Usage}. Thread-safe. Clients that may read all keys have a lane of their own, so that no other token
+ * keeps an operator out. Only a running scan holds a view of the store. Futures fail with {@link FailureException}.
  */
 public final class UsageService implements AutoCloseable {
     private static final int MAX_SCANS = 4;
@@ -31,8 +31,8 @@ public final class UsageService implements AutoCloseable {
     private final KeyValueService keys;
     private final Store store;
     private final NodeConfig config;
-    private final Executor scanner;
-    private final Semaphore scans = new Semaphore(MAX_SCANS);
+    private final Lane ofAllKeys;
+    private final Lane ofSomeKeys;
     private volatile boolean stopping;
 
     public UsageService(Scheduler scheduler, KeyValueService keys, Store store, NodeConfig config) {
@@ -40,43 +40,62 @@ public final class UsageService implements AutoCloseable {
         this.keys = keys;
         this.store = store;
         this.config = config;
-        this.scanner = scheduler.pool("trivet-usage", 1);
+        this.ofAllKeys = new Lane(scheduler.pool("trivet-usage-all", 1));
+        this.ofSomeKeys = new Lane(scheduler.pool("trivet-usage-some", 1));
+    }
+
+    /** One scan runs at a time, and a few wait for it; more are refused as overloaded. */
+    private static final class Lane {
+        private final Executor scanner;
+        private final Semaphore scans = new Semaphore(MAX_SCANS);
+
+        Lane(Executor scanner) {
+            this.scanner = scanner;
+        }
+
+        CompletableFuture<Scanned> run(Supplier<Scanned> scan) {
+            return scans.tryAcquire()
+                    ? CompletableFuture.supplyAsync(scan, scanner).whenComplete((done, failure) -> scans.release())
+                    : CompletableFuture.failedFuture(FailureException.unavailable(
+                            Cause.OVERLOADED, "too many requests for the store's usage are under way on this node"));
+        }
     }
 
     /** @param staleness for stale reads, how stale the store was at most when the scan began; null when that is not known */
     public record Scanned(UsageReport report, @Nullable Duration staleness) {}
 
-    /** A scan ends early when its time is up, or its client has left or lost its token. */
+    /**
+     * A scan ends early when its time is up, or its client has left or lost its token.
+     *
+     * @param options their timeout is for the wait until the store is fresh enough
+     * @param timeout for that wait, the wait for other scans, and the scan
+     */
     public CompletableFuture<Scanned> scan(
-            UsageQuery query, ReadOptions options, WaitingClient client, Executor thread) {
-        if (!scans.tryAcquire()) {
-            return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
-                    Cause.OVERLOADED, "too many requests for the store's usage are under way on this node")));
-        }
-        Deadline deadline = Deadline.after(options.timeout(), scheduler);
-        CompletableFuture<Scanned> scanned = keys.whenFresh(options, thread, scanner, () -> {
-                    Duration staleness = keys.staleness();
-                    return new Scanned(keys.fromStore(() -> report(query, deadline, client)), staleness);
-                })
-                .whenComplete((done, failure) -> scans.release());
-        return deadline.bound(scanned, UsageService::late); // also while it waits for another scan
+            UsageQuery query, ReadOptions options, Duration timeout, WaitingClient client, Executor thread) {
+        Deadline deadline = Deadline.after(timeout, scheduler);
+        Supplier<Scanned> scan = () -> {
+            Duration staleness = keys.staleness();
+            return new Scanned(keys.fromStore(() -> report(query, deadline, client)), staleness);
+        };
+        return keys.whenFresh(options, thread, Runnable::run, () -> query.readsAll() ? ofAllKeys : ofSomeKeys)
+                .thenCompose(lane -> keys.counted(deadline.bound(lane.run(scan), UsageService::late)));
     }
 
     private UsageReport report(UsageQuery query, Deadline deadline, WaitingClient client) {
         Usage usage = read(query, deadline, client);
         NodeConfig.Retention policy = config.retention();
         long left = usage.historyRevision() == 0 ? 0 : usage.historyRevision() + policy.revisions() - usage.revision();
-        boolean readsAll = KeyRange.union(query.readable()).stream().anyMatch(range -> range.contains(KeyRange.ALL));
         return new UsageReport(
                 usage,
                 new UsageReport.Retention(Math.max(0, left), policy.minAge()),
-                readsAll
+                query.readsAll()
                         ? new UsageReport.Files(
                                 store.figures().tableBytes(), config.limits().maxStoreBytes())
                         : null);
     }
 
     private Usage read(UsageQuery query, Deadline deadline, WaitingClient client) {
+        requireWanted(deadline, client); // the store may have been closed while it waited
         try (HeldView view = store.hold()) {
             Usage usage = view.usage(new UsageScan(query), () -> requireWanted(deadline, client));
             if (usage == null) {

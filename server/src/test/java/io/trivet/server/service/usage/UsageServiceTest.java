@@ -21,6 +21,7 @@ import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.usage.UsageQuery;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class UsageServiceTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final KeyRange SOME = KeyRange.ofPrefix(new byte[] {1});
 
     @TempDir
     private Path folder;
@@ -41,6 +43,7 @@ class UsageServiceTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final CompletableFuture<Void> departure = new CompletableFuture<>();
     private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
+    private final List<Object> halts = new ArrayList<>();
     private Store store;
     private UsageService service;
 
@@ -54,7 +57,14 @@ class UsageServiceTest {
             }
         };
         KeyValueService keys = new KeyValueService(
-                scheduler, log, store, Runnable::run, 100, bytes -> true, (why, cause) -> {}, new Metrics());
+                scheduler,
+                log,
+                store,
+                Runnable::run,
+                100,
+                bytes -> true,
+                (why, cause) -> halts.add(why),
+                new Metrics());
         service = new UsageService(scheduler, keys, store, ConfigLoader.load(null, List.of()));
     }
 
@@ -64,20 +74,51 @@ class UsageServiceTest {
     }
 
     @Test
-    void when_tooManyScansWait_then_furtherOnesAreRefused_untilTheseAreDone() {
-        barrier = new CompletableFuture<>();
-        List<CompletableFuture<Scanned>> all =
-                Stream.generate(() -> scan(() -> true)).limit(5).toList();
-        assertFails("too many", all.get(4));
-        barrier.complete(null);
-        assertEquals(0, all.get(3).getNow(null).report().usage().revision());
-        assertEquals(0, scan(() -> true).getNow(null).report().usage().revision());
+    void when_scansOfSomeKeysFillTheirQueue_then_furtherOnesAreRefused_butNoneOfAllKeys() {
+        List<CompletableFuture<Scanned>> others = new ArrayList<>();
+        // The pools run a task at once, so each scan begins while those before it are under way.
+        whileScanning(4, () -> others.addAll(List.of(scan(SOME, () -> true), scan(() -> true))));
+        assertFails("too many", others.get(0));
+        assertEquals(0, revision(others.get(1)));
+        assertEquals(0, revision(scan(SOME, () -> true)));
+    }
+
+    private void whileScanning(int scans, Runnable action) {
+        if (scans == 0) {
+            action.run();
+        } else {
+            scan(SOME, () -> {
+                whileScanning(scans - 1, action);
+                return false;
+            });
+        }
+    }
+
+    @Test
+    void when_requestsWaitForAQuorum_then_theyKeepNoScanOut_andFailForThatReason() {
+        CompletableFuture<Void> quorum = new CompletableFuture<>();
+        barrier = quorum;
+        List<CompletableFuture<Scanned>> waiting =
+                Stream.generate(() -> scan(() -> true)).limit(4).toList();
+        barrier = CompletableFuture.completedFuture(null);
+        assertEquals(0, revision(scan(() -> true)));
+        scheduler.advance(TIMEOUT);
+        quorum.completeExceptionally(FailureException.late("no quorum"));
+        assertFails("no quorum", waiting.get(0));
+    }
+
+    @Test
+    void when_scanGetsItsTurnAfterTheStoreIsClosed_then_itIsNoFailureOfTheStore() {
+        service.close();
+        store.close();
+        assertFails(FailureException.stopping().getMessage(), scan(() -> true));
+        assertEquals(List.of(), halts);
     }
 
     @Test
     void when_clientLeavesOrLosesItsToken_orTheNodeStops_then_theScanEnds() {
         int[] steps = {0};
-        assertFails(FailureException.tokenEnded().getMessage(), scan(() -> steps[0]++ == 0));
+        assertFails(FailureException.tokenEnded().getMessage(), scan(() -> steps[0]++ < 2));
         assertFails("not ready", scan(() -> departure.complete(null)));
         service.close();
         assertFails(FailureException.stopping().getMessage(), scan(() -> true));
@@ -87,20 +128,28 @@ class UsageServiceTest {
     void when_timeIsUp_then_theScanTakesNoFurtherStep() {
         int[] steps = {0};
         assertFails("not ready", scan(() -> {
-            steps[0]++;
-            scheduler.advance(TIMEOUT.plusSeconds(1));
+            scheduler.advance(steps[0]++ < 2 ? Duration.ZERO : TIMEOUT.plusSeconds(1));
             return true;
         }));
-        assertEquals(1, steps[0]);
+        assertEquals(3, steps[0]);
     }
 
-    /** @param allowed is asked before each step */
+    /** @param allowed is asked at the start, and before each step */
     private CompletableFuture<Scanned> scan(BooleanSupplier allowed) {
+        return scan(KeyRange.ALL, allowed);
+    }
+
+    private CompletableFuture<Scanned> scan(KeyRange readable, BooleanSupplier allowed) {
         return service.scan(
-                new UsageQuery(new byte[0], List.of(KeyRange.ALL), 1, 1),
+                new UsageQuery(new byte[0], List.of(readable), 1, 1),
                 ReadOptions.linearizable(TIMEOUT),
+                TIMEOUT,
                 new WaitingClient(departure, allowed),
                 Runnable::run);
+    }
+
+    private static long revision(CompletableFuture<Scanned> scan) {
+        return scan.getNow(null).report().usage().revision();
     }
 
     private void assertFails(String why, CompletableFuture<Scanned> scan) {
