@@ -269,7 +269,7 @@ class MemberCommandTest {
                         .toList());
         assertTrue(table.contains("\nnode1 leads for now: node2 has a slow disk\n"), table);
         assertEquals(
-                "node1 leads already\nit ignores higher priorities for 10 minutes\n",
+                "node1 leads already\nnode1 ignores higher priorities for 10 minutes\n",
                 run("leader", "node1", "--endpoint", node).out);
         assertTrue(held.get());
 
@@ -301,7 +301,7 @@ class MemberCommandTest {
                     {"id":"node2","leader_priority":0}]}""".formatted(made == 0 ? "node1" : "node2"));
         });
         assertEquals(
-                "node2 leads now, and node1 follows\nit ignores higher priorities for 10 minutes\n",
+                "node2 leads now, and node1 follows\nnode2 ignores higher priorities for 10 minutes\n",
                 run("leader", "node2", "--endpoint", node).out);
         assertEquals(2, transfers.get());
     }

@@ -91,7 +91,7 @@ class UsageCommandTest {
                        9 B        9 B        0 B          1  motd\\u202e
 
                 These are the sizes of keys and values at revision 7.
-                The store's files take N of 1.0 TiB (limits.max_store) on this node.
+                The store's files take N of 1.0 TiB (limits.max_store) on the node that responded.
                 The last of this history goes after 99998 more revisions (retention.revisions), once it is 5m old (retention.min_age).
                 It goes sooner if space is short, or by: etcdctl compaction 6
                 """, run().out.replaceAll("take .* of", "take N of"));
@@ -111,6 +111,18 @@ class UsageCommandTest {
         }
         Ended saved = run("/reg", "--depth=3", "--limit=2", "--json", "--backup", file.toString());
         assertEquals(api.without("retention"), JSON.readTree(saved.out), saved.err);
+    }
+
+    @Test
+    void when_theLastWriteMadeHistory_andTheTokenIsLimited_then_theNotesSayBoth() {
+        String usage = """
+                {"revision":7,"prefix":"","keys":1,"bytes":2,"history_bytes":2,"prefixes":[],"records":[],
+                 "history_revision":7,"retention":{"revisions_left":0,"min_age":"300000ms"}}""";
+        try (PlayedNodes played = new PlayedNodes()) {
+            String out = runAt(played.start(request -> new PlayedNodes.Answer(200, usage))).out;
+            assertTrue(out.contains("only the keys that this token may read"), out);
+            assertTrue(out.endsWith("except for the last write's by: etcdctl compaction 7\n"), out);
+        }
     }
 
     @Test

@@ -37,7 +37,7 @@ final class LeaderCommand extends ClusterCommand {
                     transfer(client, node); // starts or renews the hold, whatever the previous leader did
                 }
                 if (differ) {
-                    print("it ignores higher priorities for " + LeaderPlacement.HOLD.toMinutes() + " minutes");
+                    print(node + " ignores higher priorities for " + LeaderPlacement.HOLD.toMinutes() + " minutes");
                 }
             } else if (leader != null) {
                 print(leader);

@@ -43,10 +43,10 @@ public final class UsageCommand extends RecordCommand {
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description = "how many levels of prefixes to show, each up to the next /; by default 2")
+            description = "how many levels of prefixes to show, each up to the next /: 0 to 20; by default 2")
     private int depth = UsageQuery.DEFAULT_DEPTH;
 
-    @Option(names = "--limit", paramLabel = "N", description = "how many prefixes to show; by default 20")
+    @Option(names = "--limit", paramLabel = "N", description = "how many prefixes to show: 1 to 200; by default 20")
     private int limit = UsageQuery.DEFAULT_LIMIT;
 
     @Option(names = "--json", description = "print the JSON of the HTTP API")

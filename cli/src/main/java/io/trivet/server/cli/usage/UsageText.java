@@ -70,18 +70,22 @@ final class UsageText {
         UsageReport.Files files = report.files();
         if (files != null) {
             lines.add("The store's files take " + Sizes.format(files.bytes()) + " of " + Sizes.format(files.maxBytes())
-                    + " (limits.max_store) on this node.");
+                    + " (limits.max_store) on the node that responded.");
         }
         UsageReport.Retention retention = report.retention();
+        if (retention != null && files == null) {
+            lines.add("They count only the keys that this token may read.");
+        }
         if (retention != null && usage.historyRevision() > 0) {
             String age = retention.minAge().toString().substring("PT".length()).toLowerCase(Locale.ROOT);
             String revisions = retention.revisionsLeft() == 0
                     ? ""
                     : "after " + retention.revisionsLeft() + " more revisions (retention.revisions), ";
             lines.add("The last of this history goes " + revisions + "once it is " + age + " old (retention.min_age).");
+            long all = CompactedRevision.toEtcd(usage.historyRevision());
             lines.add("It goes sooner if space is short, or "
-                    + (usage.historyRevision() == usage.revision() ? "after the next write " : "")
-                    + "by: etcdctl compaction " + CompactedRevision.toEtcd(usage.historyRevision()));
+                    + (all > usage.revision() ? "except for the last write's " : "")
+                    + "by: etcdctl compaction " + Math.min(all, usage.revision()));
         }
     }
 }
