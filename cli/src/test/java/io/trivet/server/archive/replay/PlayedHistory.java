@@ -170,10 +170,12 @@ public final class PlayedHistory implements AutoCloseable {
         return recipients.encrypt(Files.newOutputStream(file));
     }
 
-    /** Changes one byte in the middle of an object. */
+    /** Inverts some bytes inside an object. A single bit might be padding of deflate, and so change no content. */
     public static void corrupt(Path object) throws IOException {
         byte[] bytes = Files.readAllBytes(object);
-        bytes[bytes.length * 3 / 4] ^= 0x10;
+        for (int i = 0; i < 8; i++) {
+            bytes[bytes.length * 3 / 4 + i] ^= (byte) 0xff;
+        }
         Files.write(object, bytes);
     }
 
