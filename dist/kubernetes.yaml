@@ -96,7 +96,7 @@ spec:
                   matchLabels: {app: trivet}
       containers:
         - name: trivet
-          image: trivet:0.7.0
+          image: trivet:0.8.0
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/trivet/trivet.yaml, --set, node_id=$(NODE)]
           env:
@@ -170,7 +170,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: archive
-          image: trivet:0.7.0
+          image: trivet:0.8.0
           imagePullPolicy: IfNotPresent
           args: [archive, run, $(URL), --recipient, $(RECIPIENT), --config, /etc/trivet/trivet.yaml, --tmp, /tmp]
           envFrom:
@@ -220,7 +220,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: backup
-              image: trivet:0.7.0
+              image: trivet:0.8.0
               imagePullPolicy: IfNotPresent
               args: [snapshot, save, /backups, --keep, "24", --config, /etc/trivet/trivet.yaml]
               resources:
