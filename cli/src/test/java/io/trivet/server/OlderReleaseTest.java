@@ -38,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * release, which has booked an order once. {@code level-6.zip} has that of a node of 0.4.0, which has answered each of
  * {@code repeated-requests.txt}. {@code level-5.zip} and {@code level-7.zip} have those of 0.3.0 and 0.5.0 after a kill -9, with a
  * snapshot, a booked order and a lease. {@code level-8.zip} has that of 0.6.0 after a kill -9, with a booked order, a lease, a lock and a
- * long value in its snapshot. Its last entries, in the log alone, delete a key and replace the long value.
+ * long value in its snapshot. Its last entries, in the log alone, delete a key and replace the long value. {@code data-0.7.0.zip}
+ * has the same of 0.7.0.
  */
 class OlderReleaseTest {
     private static final long REVISION = 188;
@@ -134,26 +135,30 @@ class OlderReleaseTest {
         }
     }
 
-    @Test
-    void when_aKilledNodeWithLongValuesAndALockIsUpgraded_then_nothingIsMissing() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"/level-8.zip, sixth-release, 2, 4, 37", "/data-0.7.0.zip, seventh-release, 3, 5, 38"})
+    void when_aKilledNodeWithLongValuesAndALockIsUpgraded_then_nothingIsMissing(
+            String archive, String clusterId, long oldRevision, long token, long revision) throws Exception {
         TestNode.deleteTree(folder.resolve("killed"));
-        unpack("/level-8.zip");
-        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("killed", "sixth-release"))) {
+        unpack(archive);
+        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("killed", clusterId))) {
             assertEquals(
                     "new".repeat(2_000), node.send("GET", "/v1/kv/long", null).body());
             assertEquals(
                     "old".repeat(2_000),
-                    node.send("GET", "/v1/kv/long?revision=2", null).body());
+                    node.send("GET", "/v1/kv/long?revision=" + oldRevision, null)
+                            .body());
             assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
             assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
             assertIsBookedOnce(node);
             assertLeaseLasts(node);
             assertEquals(
                     409, node.send("POST", "/v1/locks/job", "{\"ttl\": \"1m\"}").statusCode());
-            assertEquals(200, node.send("PUT", "/v1/locks/job?token=4", null).statusCode());
+            assertEquals(
+                    200, node.send("PUT", "/v1/locks/job?token=" + token, null).statusCode());
         }
-        try (Store store = Store.open(folder.resolve("killed/store"), "sixth-release", SMALL)) {
-            assertEquals(37, store.revision());
+        try (Store store = Store.open(folder.resolve("killed/store"), clusterId, SMALL)) {
+            assertEquals(revision, store.revision());
             assertEquals(6, store.keys());
             store.view(StoreView::audit);
         }
