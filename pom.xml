@@ -66,6 +66,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <vertx-openapi.version>5.2.3</vertx-openapi.version>
     <jcstress.version>0.16</jcstress.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <!-- What bench compares with. -->
     <jetcd.version>0.8.7</jetcd.version>
     <grpc.version>1.85.1</grpc.version>
@@ -346,6 +347,11 @@
         <groupId>org.openjdk.jcstress</groupId>
         <artifactId>jcstress-core</artifactId>
         <version>${jcstress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>
@@ -653,6 +659,14 @@
     <profile>
       <!-- Error Prone and NullAway double the time of the build, and need JDK 21 or newer; .mvn/jvm.config opens the compiler to them. -->
       <id>static-analysis</id>
+      <properties>
+        <!-- FutureReturnValueIgnored: what is scheduled for ever has no result to look at. ArrayRecordComponent: keys and
+             values are bytes, handed over and not compared. MissingSummary: where a parameter says it all, a summary would repeat it.
+             StatementSwitchToExpressionSwitch: an arrow does not make a long case clearer. -->
+        <errorprone>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
+        <!-- A regular expression for the test files that Error Prone leaves out. .ci/run takes it from .ci/old-tests. -->
+        <errorprone.old-tests>.*</errorprone.old-tests>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -662,11 +676,9 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- FutureReturnValueIgnored: what is scheduled for ever has no result to look at. ArrayRecordComponent: keys and
-                     values are bytes, handed over and not compared. MissingSummary: where a parameter says it all, a summary would repeat it.
-                     StatementSwitchToExpressionSwitch: an arrow does not make a long case clearer. -->
-                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/(src/test|generated-test-sources)/.*</arg>
               </compilerArgs>
+              <compilerArgument>${errorprone} -Xep:NullAway:ERROR</compilerArgument>
+              <testCompilerArgument>${errorprone} -Xep:NullAway:OFF -XepCompilingTestOnlyCode -XepExcludedPaths:.*/(generated-test-sources/.*|${errorprone.old-tests})</testCompilerArgument>
               <annotationProcessorPaths>
                 <path>
                   <groupId>com.google.errorprone</groupId>

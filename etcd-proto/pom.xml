@@ -24,6 +24,7 @@
         <configuration>
           <!-- All of the code is generated: nobody mends what checks would find. -->
           <compilerArgs combine.self="override"/>
+          <compilerArgument combine.self="override"/>
           <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>
         </configuration>

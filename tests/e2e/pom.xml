@@ -32,6 +32,16 @@
       <groupId>io.trivet</groupId>
       <artifactId>trivet-test-support</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-statemachine</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

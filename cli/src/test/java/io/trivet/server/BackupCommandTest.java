@@ -199,7 +199,7 @@ class BackupCommandTest {
     }
 
     @Test
-    @Tag("release:commands")
+    @Tag("gate:backup")
     void when_aNodeStartsWithoutItsDisk_then_theLastBackupOfItsDataStays() throws Exception {
         Path backups = folder.resolve("backups");
         try (TestNode node = TestNode.settled(folder.resolve("mounted"))) {
@@ -556,7 +556,7 @@ class BackupCommandTest {
     }
 
     @Test
-    @Tag("release:commands")
+    @Tag("gate:backup")
     void when_aNodeHasNotCaughtUpSinceItsStart_then_itGivesNoSnapshotForEtcd() throws Exception {
         String snapshot = "/v3/maintenance/snapshot";
         try (TestCluster cluster = new TestCluster(folder)) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that cancels far more requests than a node's heap can hold. */
-@Tag("release:commands")
+@Tag("release:tools")
 class CancelledRequestsTest {
     private static final int REQUESTS = 100_000;
     private static final int AT_ONCE = 100;

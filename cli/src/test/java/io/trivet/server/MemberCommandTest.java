@@ -308,7 +308,7 @@ class MemberCommandTest {
 
     /** Docker Compose makes host names with an underscore. */
     @Test
-    @Tag("release:commands")
+    @Tag("release:tools")
     void when_proxiesAreSetAndTheHostHasAnUnderscore_then_theNodeIsAskedItself(@TempDir Path folder) throws Exception {
         String node = node(Map.of("GET", new Answer(200, WITH_NODE2)));
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 trivet_node1\n");

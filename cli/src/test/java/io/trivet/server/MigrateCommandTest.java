@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code trivet migrate} and the files of etcd, with another node in the place of etcd. MigrateIT has a real one. */
-@Tag("release:commands")
+@Tag("release:etcd")
 class MigrateCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ALL = "{'key':'AA==','range_end':'AA=='}";

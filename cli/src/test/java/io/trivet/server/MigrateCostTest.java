@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code trivet migrate} sends no request for which etcd would load an unbounded number of values. */
-@Tag("release:commands")
+@Tag("release:etcd")
 class MigrateCostTest {
     private final List<WatchCreateRequest> watches = new CopyOnWriteArrayList<>();
     private Move move;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code trivet migrate --finish} must notice before it opens the cluster, and what it says afterwards. */
-@Tag("release:commands")
+@Tag("release:etcd")
 class MigrateFinishTest {
     private Move move;
 

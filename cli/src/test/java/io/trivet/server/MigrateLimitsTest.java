@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster's limits apply to what etcd has now. Its keys have up to 100 bytes here. */
-@Tag("release:commands")
+@Tag("release:etcd")
 class MigrateLimitsTest {
     private static final String LARGE = "x".repeat(1_400_000);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/trivet takeover} with three real nodes. */
-@Tag("release:commands")
+@Tag("release:takeover")
 class TakeoverClusterTest {
     private static final String ROOT = "the-root-token-of-this-test-0123456789";
 

@@ -2,12 +2,14 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,16 +24,20 @@ class TiersTest {
     private static final List<String> OTHERS =
             List.of("client", "common", "statemachine", "raft", "server", "cli", "tests/torture", "tests/simulation");
 
-    private static final Pattern UNKNOWN_TAG = Pattern.compile("(?m)^ *@Tag\\((?!\"(gate|release:[a-z0-9.-]+)\"\\))");
+    private static final Pattern SLICES = Pattern.compile("(?m)^slices=\\(([a-z ]+)\\)");
     private static final Pattern TAGGED_CLASS = Pattern.compile("(?m)^@Tag\\(");
     private static final Pattern TEST = Pattern.compile("@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
     private static final Pattern TAG = Pattern.compile("@Tag\\(");
 
     @Test
     void when_aTestHasATag_then_itIsTheGateOrASlice() throws IOException {
+        Matcher slices = SLICES.matcher(Files.readString(ROOT.resolve(".ci/run")));
+        assertTrue(slices.find(), ".ci/run lists no slices");
+        String known = "gate|(gate|release):(" + slices.group(1).replace(' ', '|') + ")";
+        Pattern unknownTag = Pattern.compile("(?m)^ *@Tag\\((?!\"(" + known + ")\"\\))");
         List<Path> wrong = new ArrayList<>();
         for (Path test : tests(Stream.concat(OF_FULL.stream(), OTHERS.stream()).toList())) {
-            if (UNKNOWN_TAG.matcher(Files.readString(test)).find()) {
+            if (unknownTag.matcher(Files.readString(test)).find()) {
                 wrong.add(test);
             }
         }

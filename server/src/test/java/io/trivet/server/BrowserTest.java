@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The web page in Chromium, as people use it. */
-@Tag("release:page")
+@Tag("release:api")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BrowserTest {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Authentication is on or off on all nodes at once, however far behind one is. */
-@Tag("release:users")
+@Tag("release:etcd")
 class EtcdAuthClusterTest {
     private static final int ROUNDS = 10;
 

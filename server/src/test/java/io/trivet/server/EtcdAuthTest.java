@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users and roles, as etcd's clients make them. */
-@Tag("release:users")
+@Tag("release:etcd")
 class EtcdAuthTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern KEY = Pattern.compile("<([^<>]*)>");

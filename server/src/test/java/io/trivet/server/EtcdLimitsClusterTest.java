@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What etcd's clients get where Trivet has a limit that etcd has not. */
-@Tag("release:nodes")
+@Tag("release:etcd")
 class EtcdLimitsClusterTest {
     private static final int MAX_WATCHES = 20;
 

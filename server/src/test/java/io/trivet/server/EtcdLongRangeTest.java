@@ -197,7 +197,7 @@ class EtcdLongRangeTest {
 
     /** The last call is read at once: the node may reset any that has stalled for 2 s. */
     @Test
-    @Tag("release:nodes")
+    @Tag("release:etcd")
     void when_hundredsOfCallsAreNotRead_then_othersGetTheirAnswers_alsoOnTheSameConnection() throws Exception {
         try (RawGrpc quiet = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls of etcd's clients that wait, while the cluster has no majority for longer than the watches of {@code /v1/watch} bear. */
-@Tag("release:nodes")
+@Tag("release:etcd")
 class EtcdPatienceTest {
     private static final String LOCK = "/v3lockpb.Lock/Lock";
     private static final String UNLOCK = "/v3lockpb.Lock/Unlock";

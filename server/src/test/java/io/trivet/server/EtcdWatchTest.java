@@ -78,7 +78,7 @@ class EtcdWatchTest {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("release:etcd")
     void when_progressIsAskedFor_then_allUpToItWasToldBefore() throws Exception {
         create(prefix("progress/"));
         create(prefix("progress/1"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What etcd's clients are told by a node that has lost its leader: on these answers they go on elsewhere, or give up for good. */
-@Tag("release:nodes")
+@Tag("release:etcd")
 class EtcdWithoutLeaderTest {
     private static final String ROOT = "root-token-of-the-tests";
 

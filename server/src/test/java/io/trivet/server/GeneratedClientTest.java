@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client for JavaScript that is made of {@code /openapi.json} alone. Needs Node.js, and npm with its registry. */
-@Tag("release:clients")
+@Tag("release:api")
 class GeneratedClientTest {
     private static final String GENERATOR = "swagger-typescript-api@13.13.0";
 

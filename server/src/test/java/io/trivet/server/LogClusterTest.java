@@ -59,7 +59,7 @@ class LogClusterTest extends ChangingCluster {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("gate:backup")
     void when_membersComeAndGo_then_anyOfThemContinuesTheLog_andAStalePageNeedsNoQuorum() throws Exception {
         List<String> voters = new ArrayList<>(List.of("a", "b", "c"));
         startAll("a", "b", "c");
@@ -84,7 +84,7 @@ class LogClusterTest extends ChangingCluster {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("gate:backup")
     void when_theLogIsCompacted_then_oldIndexesAreGone_alsoOnAMemberThatGetsASnapshot() throws Exception {
         snapshotLogEntries = 20;
         startAll("a");

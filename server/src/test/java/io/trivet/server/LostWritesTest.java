@@ -63,7 +63,7 @@ class LostWritesTest extends ChangingCluster {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("gate:repair")
     void when_onlyTheScrubHasSeenTheLastEntry_then_theOnlyNodeStaysDown() throws Exception {
         startAll("a");
         writeLast("a");

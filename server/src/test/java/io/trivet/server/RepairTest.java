@@ -195,7 +195,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("gate:repair")
     void when_aFileOfTheSnapshotIsDamaged_then_theNodeFindsItAndCopiesAnother() throws Exception {
         start("raft.snapshot_log_entries=5");
         for (int i = 0; i < 9; i++) {
@@ -242,7 +242,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_aWrongReplicaWasCopied_then_theTwoDoNotOutvoteTheRightOne() throws Exception {
         start("raft.snapshot_log_entries=5");
         put(0, "edited", "1");
@@ -335,7 +335,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_theMemberThatKnowsBetterStartsLater_then_theForgetfulNodeStops() throws Exception {
         start();
         cluster.stop(2);
@@ -358,7 +358,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_theDiskHasLostTheLastWriteOrTheWholeVote_then_theNodeRepairsItself() throws Exception {
         start();
         put(0, "k", "the last value");
@@ -396,7 +396,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_repairIsOff_then_anOutvotedNodeStaysDown() throws Exception {
         start("storage.repair=false");
         put(0, "edited", "1");
@@ -418,7 +418,7 @@ class RepairTest {
 
     /** The file then looks as if a crash had torn a write that was never acknowledged. */
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_theScrubHasMissedTheLastEntry_then_theNodeDoesNotGoOnWithoutIt() throws Exception {
         start();
         awaitEqual();
@@ -445,7 +445,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_twoRunningNodesAreDamaged_then_theyRepairThemselvesInTurn() throws Exception {
         start();
         put(0, "later", "1");

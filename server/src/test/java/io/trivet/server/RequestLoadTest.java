@@ -185,7 +185,7 @@ class RequestLoadTest {
         }
     }
 
-    @Tag("release:elections")
+    @Tag("gate:raft")
     @Test
     void when_thereIsNoMajority_then_theLineNamesTheLeader() throws Exception {
         Path data = Files.createDirectory(folder.resolve("cluster"));

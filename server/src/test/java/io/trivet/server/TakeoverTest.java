@@ -33,7 +33,7 @@ class TakeoverTest extends ChangingCluster {
     private static final String ROOT = "a-root-token-for-the-takeover";
 
     @Test
-    @Tag("release:nodes")
+    @Tag("release:takeover")
     void when_theVotersAreLost_then_theObserversGoOnAndTheVotersStayOut() throws Exception {
         startSites(List.of("a1", "a2"), List.of("b1", "b2", "b3"));
         String lease = json(decided(() -> post("a1", "/v1/leases", "{\"ttl\":\"1h\"}")))
@@ -249,7 +249,7 @@ class TakeoverTest extends ChangingCluster {
 
     /** Its own log is empty, and its configuration does not have the source as a voter. */
     @Test
-    @Tag("release:nodes")
+    @Tag("release:takeover")
     void when_aMemberHasOnlyASnapshot_then_itVotesForTheSource() throws Exception {
         startSites(List.of("a1"), List.of("b1", "b2"));
         stop("b2");

@@ -232,7 +232,7 @@ class WatchTest {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("release:api")
     void when_thousandsWatch_then_oneMoreIsRefused_andEachHearsOfItsKeyAlone() throws Exception {
         List<RawHttp> watches = new ArrayList<>();
         try {

@@ -49,7 +49,7 @@ class EveryCommandTest {
     }
 
     @Test
-    @Tag("release:stress")
+    @Tag("release:store")
     void when_aLongLogHasEveryCommand_then_replicasStayEqual() {
         long seed = TestLog.seed();
         for (int round = 0; round < Rounds.count(1); round++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process, killed with SIGKILL again and again, always finds the store as some earlier entry left it. */
-@Tag("release:store")
+@Tag("gate:store")
 class KillTest {
     private static final int KILLS = 3;
     private static final int LOG_SIZE = 60_000;

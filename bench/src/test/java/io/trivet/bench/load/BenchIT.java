@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bin/bench} against real nodes. No figure decides: what it read must be right, and nothing may fail. */
-@Tag("release:bench")
+@Tag("release:tools")
 class BenchIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

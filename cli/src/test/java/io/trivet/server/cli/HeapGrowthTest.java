@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In a JVM of its own, with a node's collector and heap. */
-@Tag("release:memory")
+@Tag("gate:limits")
 class HeapGrowthTest {
 
     @Test

@@ -28,13 +28,13 @@ class EveryStepTest {
     private Path folder;
 
     @Test
-    @Tag("release:steps-of-nodes")
+    @Tag("release:repair")
     void when_aStepOfANodeFailsOrIsTheLast_then_noDataIsLostOrWrong() throws Exception {
         search("repair", "download", "service");
     }
 
     @Test
-    @Tag("release:steps-of-commands")
+    @Tag("release:backup")
     void when_aStepOfACommandFailsOrIsTheLast_then_theNodeHasTheOldStateOrTheNew() throws Exception {
         search("takeover", "restore", "restore-etcd", "migrate");
     }

@@ -137,7 +137,7 @@ class TlsFilesTest {
     }
 
     @Test
-    @Tag("release:stress")
+    @Tag("release:api")
     void when_othersCannotAcceptTheNewCertificate_then_theOldOneIsKept() throws Exception {
         List<String> hosts = List.of("localhost");
         Duration day = Duration.ofDays(1);
@@ -168,7 +168,7 @@ class TlsFilesTest {
 
     /** Also if the node does not know its own CA, so that the current certificate fails another check. */
     @ParameterizedTest
-    @Tag("release:stress")
+    @Tag("release:api")
     @ValueSource(booleans = {true, false})
     void when_theNewCertificateHasNoAllowedName_then_theOldOneIsKept(boolean knowsOwnAuthority) throws Exception {
         CertificateAuthority known =

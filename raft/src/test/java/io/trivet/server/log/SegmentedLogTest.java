@@ -44,7 +44,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    @Tag("release:stress")
+    @Tag("release:raft")
     void when_muchIsDone_then_theLogHasWhatItMustHave() throws IOException {
         doAnything(1_500);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("release:users")
+@Tag("release:etcd")
 class PasswordsTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static Token ann;

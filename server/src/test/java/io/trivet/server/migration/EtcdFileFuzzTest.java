@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A corrupt file is read or refused, in a JVM with a small heap. {@code member.db.gz} is the file of an etcd 3.4 with branches, inline
  * buckets, a long value, deletions, a compaction, a lease, users and roles. {@code -Dtrivet.rounds=N} runs longer.
  */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 class EtcdFileFuzzTest {
     private static final int PAGE = 4096;
 

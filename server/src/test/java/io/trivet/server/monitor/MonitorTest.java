@@ -241,7 +241,7 @@ class MonitorTest {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("release:api")
     void when_hoursPass_then_oneIsKept_andNothingFiresWhileBackupsAreMade() {
         for (int hour = 0; hour < 3; hour++) {
             b.gauge(BACKUP, (double) now().getEpochSecond());

@@ -132,7 +132,7 @@ class BackupFileTest {
     }
 
     @Test
-    @Tag("release:store")
+    @Tag("gate:backup")
     void when_fileIsCutAnywhere_then_itIsRefused() throws IOException {
         List<Integer> cuts = new ArrayList<>();
         for (int cut = 0; cut < partStart(0); cut++) {
@@ -157,7 +157,7 @@ class BackupFileTest {
     }
 
     @Test
-    @Tag("release:store")
+    @Tag("gate:backup")
     void when_anyBitIsFlipped_then_fileIsRefused() throws IOException {
         for (int at = 0; at < partStart(0); at++) {
             requireFlipRefused(at, at);

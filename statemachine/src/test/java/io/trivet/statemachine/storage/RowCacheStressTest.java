@@ -18,7 +18,7 @@ class RowCacheStressTest {
     private static final String QUICK = "-m quick -iters 3 -sc false -jvmArgs -XX:-TieredCompilation";
 
     @Test
-    @Tag("release:stress")
+    @Tag("release:store")
     void when_actorsRunAtTheSameTime_then_noOutcomeIsForbidden() throws Exception {
         Files.createDirectories(FOLDER);
         List<String> command = new ArrayList<>(List.of(

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.TestTag;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
@@ -74,7 +73,7 @@ final class TestReport implements TestExecutionListener {
         if (test.getTags().isEmpty()) {
             return Objects.requireNonNull(plan).getParent(test).map(this::tier).orElse("1");
         }
-        return test.getTags().contains(TestTag.create("gate")) ? "2" : "3";
+        return test.getTags().stream().anyMatch(tag -> tag.getName().startsWith("gate")) ? "2" : "3";
     }
 
     private synchronized void append(String event, TestIdentifier test, String detail) {

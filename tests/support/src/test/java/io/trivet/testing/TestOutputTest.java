@@ -142,6 +142,7 @@ class TestOutputTest {
                         "passed Passing.passesTwice(int)[2] 1",
                         "passed Tagged.inASlice[1] 3",
                         "passed Tagged.inTheGate 2",
+                        "passed Tagged.inTheGateAndASlice 2",
                         "skipped Passing.isLeftOut left out",
                         "skipped Passing.isLeftOutTwice(int) left out",
                         "skipped Tagged.givesUp no root here",
@@ -218,6 +219,10 @@ class TestOutputTest {
         @Test
         @Tag("gate")
         void inTheGate() {}
+
+        @Test
+        @Tag("gate:raft")
+        void inTheGateAndASlice() {}
 
         @TestFactory
         @Tag("another")

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No figure decides, but each must be there. */
-@Tag("release:archive")
+@Tag("release:tools")
 class ArchiveBenchIT {
     private static final String LINE =
             "bin/bench archive --keys 300 --clients 4 --interval 1 --settle 0 --rounds 1 --seconds 2 --report";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.core.SdkSystemSetting;
 
 /** Where settings and credentials come from. The SDK's metadata service is a mock, and it is told to discover its defaults there. */
-@Tag("release:archive")
+@Tag("gate:backup")
 @Isolated
 class S3CredentialsTest extends MockedS3 {
     private static final String METADATA = SdkSystemSetting.AWS_EC2_METADATA_SERVICE_ENDPOINT.property();

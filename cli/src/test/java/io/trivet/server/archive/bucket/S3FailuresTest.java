@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("release:archive")
+@Tag("gate:backup")
 class S3FailuresTest extends MockedS3 {
     @ParameterizedTest
     @CsvSource({

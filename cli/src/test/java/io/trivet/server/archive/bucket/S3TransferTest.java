@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uploads and downloads over connections that are slow, silent or broken. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class S3TransferTest extends MockedS3 {
     private static final String BEGUN =
             "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>";

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link S3Bucket} against a real server. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class SeaweedBucketTest extends BucketContract {
     private static SeaweedFs server;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bucket fails, or retention deletes objects, while they are read. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class ChangingBucketTest {
     @TempDir
     Path directory;

@@ -250,7 +250,7 @@ class ArchiverTest {
     }
 
     @Test
-    @Tag("release:archive")
+    @Tag("gate:backup")
     void when_theTargetIsDownUnderLoad_then_theSpoolIsBounded() throws IOException {
         settle();
         bucket.isDown = true;

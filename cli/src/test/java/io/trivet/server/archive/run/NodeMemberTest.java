@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member, against a server that plays a node. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class NodeMemberTest {
     private static final byte[] PAGE = HexFormat.of().parseHex("01" + "0000000163" + "0000000169" + "00".repeat(53));
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code archive changes}. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class ArchiveChangesTest extends WithHistory {
     private static String line(long index, long revision, String type, String key) {
         return time(index) + "\t" + revision + "\t" + type + "\t" + key + "\n";

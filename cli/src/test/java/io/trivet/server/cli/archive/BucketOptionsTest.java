@@ -24,7 +24,7 @@ class BucketOptionsTest {
 
     /** Opening sends nothing. */
     @ParameterizedTest
-    @Tag("release:archive")
+    @Tag("gate:backup")
     @CsvSource({
         "s3://bucket, s3://bucket, --s3-path-style",
         "S3://bucket/, s3://bucket, --no-s3-path-style",

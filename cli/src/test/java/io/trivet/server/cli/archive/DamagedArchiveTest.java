@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code extract} and {@code verify} do with objects that are unusable. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class DamagedArchiveTest extends WithHistory {
     private static final String OLD_RECIPIENT = "age1r5mjl6h07w3kpy657u8swprru795tu99cjg7gx5334y9xcmzy32q9d2j60";
     private static final String OLD_KEY = "AGE-SECRET-KEY-1X5VKSTV7ATYM6XYKH4KG9ESRELFJNLLMKYS8GT5QZ2AFVHN84D4ST6G9X4";

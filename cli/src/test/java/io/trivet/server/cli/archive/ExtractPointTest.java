@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which state {@code archive extract} writes. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class ExtractPointTest extends WithHistory {
     @Test
     void when_aTimeIsGiven_then_theEntriesUpToThatMillisecondAreIn() throws Exception {

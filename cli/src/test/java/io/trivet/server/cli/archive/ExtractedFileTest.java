@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code archive extract} leaves on the disk, and what it advises. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class ExtractedFileTest extends WithHistory {
     /** A signal deletes those, and after kill -9 the next command does. */
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replay's directory has decrypted data, and must not outlast it. The command is held by an output that is not read. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class InterruptedReplayTest extends WithHistory {
     private Process process;
 

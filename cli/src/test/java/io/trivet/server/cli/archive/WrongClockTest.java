@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** For a while, the clock of a leader was wrong. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class WrongClockTest extends WithHistory {
     private void putShifted(Duration shift, String key) {
         history.shiftClock(shift);

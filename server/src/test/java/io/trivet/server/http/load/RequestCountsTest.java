@@ -43,7 +43,7 @@ class RequestCountsTest {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("release:api")
     void when_thereAreManyRequests_then_fewAreLookedAt_andTheRatesAreRight() throws Exception {
         ManualScheduler scheduler = new ManualScheduler();
         RequestCounts counts = new RequestCounts(scheduler);

@@ -159,7 +159,7 @@ class WatchServiceTest {
     }
 
     @Test
-    @Tag("release:nodes")
+    @Tag("release:api")
     void when_clientsAreSlow_andTheStoreIsReplaced_then_eachHearsOfEveryChangeOnce() {
         List<Client> clients = WATCHED.stream()
                 .map(keys -> new Client(open(keys, Long.MAX_VALUE)))

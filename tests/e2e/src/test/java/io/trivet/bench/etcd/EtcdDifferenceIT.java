@@ -43,13 +43,13 @@ class EtcdDifferenceIT {
     }
 
     @TestFactory
-    @Tag("gate")
+    @Tag("gate:etcd")
     Stream<DynamicTest> scripts() {
         return Systems.tests(comparison);
     }
 
     @ParameterizedTest
-    @Tag("release:etcd-comparison")
+    @Tag("release:etcd")
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_aClientHasThousandsOfWatches_then_allWork(String system) {
@@ -57,7 +57,7 @@ class EtcdDifferenceIT {
     }
 
     @ParameterizedTest
-    @Tag("release:etcd-comparison")
+    @Tag("release:etcd")
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_theClientOfALargeDeletionLeaves_then_theOldRecordsGo(String system) {
@@ -70,7 +70,7 @@ class EtcdDifferenceIT {
     }
 
     @ParameterizedTest
-    @Tag("release:etcd-comparison")
+    @Tag("release:etcd")
     @Order(LAST)
     @ValueSource(strings = {"etcd", "trivet"})
     void when_usersAndRolesChange_then_otherClientsGoOn(String system) {
@@ -84,7 +84,7 @@ class EtcdDifferenceIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("gate:etcd")
     void when_callsAreRandom_then_answersAreEqual() {
         RandomCalls calls = new RandomCalls(Seed.announce("EtcdDifferenceIT").stream(1));
         Systems.random(comparison, calls, Rounds.count(5));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** While a member is in trouble, clients of a cluster see what those of etcd see. */
-@Tag("release:etcd-trouble")
+@Tag("release:etcd")
 class EtcdTroubleIT {
 
     private static final Path FOLDER = Path.of("target", "it", "trouble");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tests the comparison: two etcds do not differ, unless one of them is made to lie. */
-@Tag("release:etcd-comparison")
+@Tag("release:etcd")
 class EtcdTwiceIT {
 
     private static final int LIES = Rounds.count(10);

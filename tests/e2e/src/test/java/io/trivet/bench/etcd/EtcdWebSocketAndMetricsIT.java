@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node has of etcd beside its calls: streams over WebSocket, and metrics. Each is compared with a real etcd. */
-@Tag("release:etcd-comparison")
+@Tag("release:etcd")
 class EtcdWebSocketAndMetricsIT {
 
     private static final Path FOLDER = Path.of("target", "it");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcdctl and clients for Python and Java, without protection, and with TLS and tokens. */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 @ParameterizedClass(name = "protected: {0}")
 @ValueSource(booleans = {false, true})
 class EtcdClientsIT {

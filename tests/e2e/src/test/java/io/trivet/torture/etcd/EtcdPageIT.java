@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of docs/etcd.md and docs/move-from-etcd.md. */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 class EtcdPageIT {
     private static final String PAGE = "docs/etcd.md";
     private static final String MOVE = "docs/move-from-etcd.md";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users with random roles may do the same in a real etcd, and after {@code migrate} or {@code restore}. */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 class EtcdPermissionsIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

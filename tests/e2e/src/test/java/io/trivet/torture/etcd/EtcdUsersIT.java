@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl sets up users and roles as with a real etcd, through all nodes of a cluster. */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 class EtcdUsersIT {
     @Test
     void when_usersAreSetUp_then_etcdctlPrintsWhatItPrintsWithEtcd(@TempDir Path folder) throws Exception {

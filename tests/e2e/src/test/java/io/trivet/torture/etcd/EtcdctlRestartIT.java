@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watch, a lease and a lock of etcdctl outlast the nodes that serve them. */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 class EtcdctlRestartIT {
     private final List<Etcdctl> clients = new ArrayList<>();
     private int puts;

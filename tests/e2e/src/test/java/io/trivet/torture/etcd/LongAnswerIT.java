@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Answers that are longer than the heap of the node that gives them. */
-@Tag("release:memory")
+@Tag("gate:limits")
 class LongAnswerIT {
     private static final int RECORDS = 300;
     private static final int VALUE_BYTES = 1 << 20;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code trivet migrate} from a real etcd. */
-@Tag("release:etcd-clients")
+@Tag("release:etcd")
 class MigrateIT {
     @TempDir
     private Path folder;

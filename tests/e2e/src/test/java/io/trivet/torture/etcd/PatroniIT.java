@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Patroni keeps the leader of two PostgreSQL servers in a cluster of three nodes, with TLS and a token. */
-@Tag("release:patroni")
+@Tag("release:etcd")
 class PatroniIT {
     private static final int KILLS = 2;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The configurations of docs/proxies.md pass on our own API and that of etcd, also after the leader was killed. */
-@Tag("release:patroni")
+@Tag("release:etcd")
 class ProxyPageIT {
     private static final String PAGE = "docs/proxies.md";
     private static final String HTTP2 = "listen 443 ssl http2;";

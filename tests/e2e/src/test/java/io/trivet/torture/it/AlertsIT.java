@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code conf/alerts.yaml}, as Prometheus reads it. */
-@Tag("release:page")
+@Tag("release:api")
 class AlertsIT {
     private static final Path TESTS = Path.of("tests/e2e/src/test/resources/alerts-test.yaml");
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/backup.md for archives, with real nodes and a real S3 server. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class ArchiveIT {
     private static final String SECRET = "a planted secret";
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups saved under load, each restored into a cluster of its own and compared with what the clients were told. */
-@Tag("release:backup")
+@Tag("gate:backup")
 class BackupIT {
 
     private static final int ROUNDS = Rounds.count(1);

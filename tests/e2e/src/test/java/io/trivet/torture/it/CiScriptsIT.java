@@ -12,17 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scripts that decide what {@code .ci/run} runs and whether it passes, in a repository of their own. */
-@Tag("gate")
+@Tag("gate:tools")
 class CiScriptsIT {
     @TempDir
     private Path repository;
@@ -33,66 +29,36 @@ class CiScriptsIT {
                 .checked();
         bash("tar -C \"$PROJECT\" -c --exclude .ci/logs .ci .gitignore bin/common.sh | tar -x")
                 .checked();
-        write("PageIT.java", tag("page"));
-        write("BackupIT.java", tag("backup"));
-        write(".ci/paths", "# A comment.\n\n^ui/  pa.*\n");
-        bash("git add . && git commit --quiet -m first && echo \"all $(git rev-parse HEAD)\" > .ci/last-release-run")
-                .checked();
-    }
-
-    private static String tag(String slice) {
-        return "@Tag(\"release:" + slice + "\")\n";
     }
 
     @Test
-    void when_severalSlicesAreDue_then_eachHasItsTurn_andTheRestIsNamed() throws IOException {
-        write("ui/new.txt", "");
-        Tool first = bash(".ci/slices").checked();
-        bash("git commit --quiet --allow-empty -m next").checked();
-        Tool second = bash(".ci/slices").checked();
-
-        assertEquals(List.of("page\n", "packages\n"), List.of(first.output(), second.output()));
-        assertTrue(first.messages().endsWith(".ci/run slice packages\n"), first::messages);
-    }
-
-    @Test
-    void when_filesHaveChangedSinceTheReleaseRun_then_theirSlicesAreDue() throws IOException {
-        assertEquals(Set.of(), due());
-
-        write("ui/new.txt", "");
-        assertEquals(Set.of("packages", "page"), due());
-
-        write("BackupIT.java", tag("backup") + "// more\n");
-        assertEquals(Set.of("backup", "packages", "page"), due());
-        assertEquals(
-                ".ci/last-release-run\nBackupIT.java\nui/new.txt\n",
-                bash("LC_ALL=C .ci/slices --changed").checked().output());
-    }
-
-    @Test
-    void when_aSliceHasPassedSinceItsFilesChanged_then_itIsDueOnlyAfterTheNextChange() throws IOException {
-        write("ui/new.txt", "");
-        bash("git add . && git commit --quiet --amend --no-edit").checked();
-        bash("echo \"slice:page $(git rev-parse HEAD)\" >> .ci/last-release-run")
-                .checked();
-        assertEquals(Set.of("packages"), due());
-
-        write("ui/new.txt", "more");
-        assertEquals(Set.of("packages", "page"), due());
-    }
-
-    @Test
-    void when_theCommitOfTheReleaseRunIsUnknown_then_allFilesCountAsChanged() throws IOException {
-        write(".ci/last-release-run", "all " + "1".repeat(40) + "\n");
-        assertEquals(Set.of("backup", "page"), due());
-    }
-
-    @Test
-    void when_aLineOfThePathsIsWrong_then_theChoiceFails() throws IOException {
-        for (String line : List.of("^ui/  browser\n", "^ui/(  page\n")) {
-            write(".ci/paths", line);
-            assertEquals(1, bash(".ci/slices").exitCode(), line);
+    void when_testsAreAdded_then_theyAreNew_butNotThoseThatWereChangedOrMoved() throws IOException {
+        for (String name : List.of("Changed", "Moved")) {
+            write("a/src/test/" + name + ".java", "class " + name + " {}\n");
         }
+        bash("git add . && git commit --quiet -m first && git tag first").checked();
+        assertEquals(
+                "a/src/test/Changed.java|a/src/test/Moved.java",
+                bash(".ci/old-tests first").checked().output().strip());
+
+        write("a/src/test/Changed.java", "class Changed { int more; }\n");
+        write("a/src/main/Main.java", "class Main {}\n");
+        write("b/src/test/Committed.java", "class Committed {}\n");
+        bash("mv a/src/test/Moved.java b/src/test && git add . && git commit --quiet -m second")
+                .checked();
+        write("b/src/test/Untracked.java", "class Untracked {}\n");
+        assertEquals(
+                "a/src/test/Changed.java|b/src/test/Moved.java\n",
+                bash(".ci/old-tests first").checked().output());
+        assertEquals(1, bash(".ci/old-tests").exitCode(), "this repository lacks the project's history");
+    }
+
+    @Test
+    void when_theArgumentsAreWrong_then_nothingRuns() {
+        for (String arguments : List.of("slice", "slice raft nothing", "release nothing", "quick raft", "nothing")) {
+            assertEquals(2, bash(".ci/run " + arguments).exitCode(), arguments);
+        }
+        assertFalse(Files.exists(repository.resolve(".ci/logs")));
     }
 
     @Test
@@ -141,17 +107,6 @@ class CiScriptsIT {
         assertTrue(lint.output().contains(finding), lint::toString);
         assertFalse(lint.output().contains("old."), lint::toString);
         Files.delete(repository.resolve(file));
-    }
-
-    /** The slice that the gate runs, and those that it only names. */
-    private Set<String> due() {
-        Tool choice = bash(".ci/slices").checked();
-        Set<String> due = new TreeSet<>(choice.output().lines().toList());
-        Matcher rest = Pattern.compile("run slice (.*)").matcher(choice.messages());
-        if (rest.find()) {
-            due.addAll(List.of(rest.group(1).split(" ", -1)));
-        }
-        return due;
     }
 
     private void write(String file, String text) throws IOException {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 /** Classes come from the archives that the build has made for this JVM, and not one by one from the JARs. */
-@Tag("release:scripts")
+@Tag("release:tools")
 class ClassArchiveIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

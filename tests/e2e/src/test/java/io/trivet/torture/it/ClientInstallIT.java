@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The section Install of docs/java.md: a program outside of the checkout gets the client from Maven, and uses it. */
-@Tag("release:clients")
+@Tag("release:api")
 class ClientInstallIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 

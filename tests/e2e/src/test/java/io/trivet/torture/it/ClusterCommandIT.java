@@ -34,7 +34,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("gate:tools")
     void when_twoStartAtOnce_then_oneStartsAndTheOtherFindsThatAllRun() throws IOException {
         checkout = Checkout.withServer(root);
         CompletableFuture<Tool> other = CompletableFuture.supplyAsync(() -> cluster("start"), Threads::run);
@@ -58,7 +58,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_aNodeThatWasLeftOutIsReplaced_then_itsDataIsKept() throws IOException {
         checkout = Checkout.withServer(root);
         cluster("start").checked();
@@ -79,7 +79,7 @@ class ClusterCommandIT {
 
     /** {@code DataRemovalTest} has the other identities. */
     @ParameterizedTest
-    @Tag("release:scripts")
+    @Tag("release:tools")
     @CsvSource({"member, 1 2 3, false", "diverged, 1 2 3, true", "member, 2 3, true"})
     void when_aNodeIsReplaced_then_onlyTheDataOfAPlainMemberIsDeleted(String state, String members, boolean isKept)
             throws IOException {
@@ -104,7 +104,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_theDataDirectoryIsNoNodes_then_itIsNotWiped() throws IOException {
         checkout = Checkout.withPlayers(root);
         Path file = root.resolve("conf/node1.yaml");
@@ -117,7 +117,7 @@ class ClusterCommandIT {
     }
 
     @ParameterizedTest
-    @Tag("release:scripts")
+    @Tag("release:tools")
     @CsvSource({"conf/node1.yaml, there is no conf/node1.yaml", "cli/target/lib/trivet.jar, nothing is built"})
     void when_theConfigurationOrTheBuildIsGone_then_nodesCanStillBeStopped(String file, String cause)
             throws IOException {
@@ -148,7 +148,7 @@ class ClusterCommandIT {
 
     /** {@code ps} is no help: it may be missing, or cut its lines. */
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_nodesRun_then_allCommandsKnow() throws IOException {
         checkout = Checkout.withPlayers(root);
         cluster("start").checked();
@@ -170,7 +170,7 @@ class ClusterCommandIT {
 
     /** As {@code timeout} does to a script when its time is over. */
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_theGroupOfTheStartIsEnded_then_theNodesRunOn() throws IOException {
         checkout = Checkout.withPlayers(root);
         String script = "set -m; bin/cluster start & wait $!; kill -TERM -- -$!; true";
@@ -185,7 +185,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_aNodeWasStartedByHand_then_itsDataStays() throws IOException {
         checkout = Checkout.withPlayers(root);
         Process node = startByHand(checkout);
@@ -199,7 +199,7 @@ class ClusterCommandIT {
 
     /** As after a reboot, when the id that was noted is somebody else's. */
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_anotherProcessHasTheIdOfANode_then_itIsLeftAlone(@TempDir Path elsewhere) throws IOException {
         checkout = Checkout.withPlayers(root);
         Checkout others = Checkout.withPlayers(elsewhere);
@@ -216,7 +216,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_configurationsAreWrittenInOtherWays_then_theyMeanTheSame() throws IOException {
         checkout = Checkout.withPlayers(root);
         int raft = checkout.ports().get(0);
@@ -268,7 +268,7 @@ class ClusterCommandIT {
     }
 
     @Test
-    @Tag("release:scripts")
+    @Tag("release:tools")
     void when_environmentsDiffer_then_nodesAreAskedDirectlyAndLogsArePrivate() throws IOException {
         checkout = Checkout.withPlayers(root);
         Map<String, String> environment = Map.of(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node of 0.6.0 does not store the cluster's time of a compaction with a token. Each one here is upgraded right after such an entry. */
-@Tag("release:upgrade-0.6")
+@Tag("release:upgrades")
 class CompactedUpgradeIT {
     @Test
     void when_nodesAreUpgradedAfterACompaction_then_noReplicaDiffers() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The followers elect another leader as soon as the process of theirs has ended. */
-@Tag("release:crashes")
+@Tag("gate:raft")
 class CrashIT {
     /** The longest there is, so that only a follower that has noticed the end can begin an election in time, on any machine. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(60);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGKILL of a single node at random moments, over and over, with snapshots in between. */
-@Tag("release:crashes")
+@Tag("gate:raft")
 class CrashLoopIT {
 
     private static final int CYCLES = Rounds.count(5);

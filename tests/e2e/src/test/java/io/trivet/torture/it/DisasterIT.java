@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three machines are destroyed, and the commands of docs/takeover.md bring the cluster back from the third. */
-@Tag("release:backup")
+@Tag("gate:backup")
 class DisasterIT {
 
     private static final String PAGE = "docs/takeover.md";

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fault does to a cluster what it says. What the machine does not permit is skipped, with the reason. */
-@Tag("release:faults")
+@Tag("release:torture")
 class FaultsIT {
 
     private static final int OUT_OF_SPACE = 507;

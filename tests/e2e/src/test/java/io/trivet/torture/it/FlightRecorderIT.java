@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A profile of a node that is slow. */
-@Tag("release:scripts")
+@Tag("release:tools")
 class FlightRecorderIT {
     private static final String OF_JRAFT = "node_describe.log";
 

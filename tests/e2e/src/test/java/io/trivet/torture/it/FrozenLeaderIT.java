@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that was frozen while the others went on must not answer from what it remembers. */
-@Tag("release:elections")
+@Tag("gate:raft")
 class FrozenLeaderIT {
 
     private static final int ROUNDS = Rounds.count(1);

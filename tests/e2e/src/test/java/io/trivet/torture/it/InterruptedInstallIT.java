@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower that was away past the log receives a snapshot, and kill -9 comes in the middle, on either side. */
-@Tag("release:snapshots")
+@Tag("gate:raft")
 class InterruptedInstallIT {
 
     private static final int CYCLES = Rounds.count(1);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the scripts call Java, whose part a script plays that prints its arguments. */
-@Tag("gate")
+@Tag("gate:tools")
 class LauncherIT {
     private static final String PLAYED_VERSION = Checkout.USERS_OUTPUT + """
             if [ "$1" = -version ]; then echo 'openjdk version "17.0.1" 2021-10-19' >&2; exit; fi

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restores that must not become one cluster: nodes from different backups, a node that was forgotten. */
-@Tag("release:backup")
+@Tag("gate:backup")
 class MixedRestoreIT {
 
     private static final int UNUSABLE_FOLDER = 4;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes hand everything over to three others by the commands of docs/members.md, while a client writes. */
-@Tag("release:members")
+@Tag("release:raft")
 class MoveClusterIT {
 
     private static final Page COMMANDS = Page.section("docs/members.md", "Move the whole cluster");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observers that were killed have all data again without a further write, and elect a leader once they vote. */
-@Tag("release:members")
+@Tag("release:raft")
 class ObserverIT {
 
     private static final int WRITES = 50;

@@ -43,7 +43,7 @@ class PowerLossIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("gate:raft")
     void when_allNodesLosePower_then_whatWasAcknowledgedIsThere() {
         Seed seed = Seed.announce("PowerLossIT");
         WorkloadSpec spec = WorkloadSpec.MIXED.withClients(CLIENTS);
@@ -65,7 +65,7 @@ class PowerLossIT {
 
     /** A kill can come between JRaft's rename of a vote or a snapshot and its sync. After the start the node relies on both. */
     @Test
-    @Tag("release:crashes")
+    @Tag("gate:raft")
     void when_aNodeStarts_then_whatItFindsOfVotesAndSnapshotsOutlastsAPowerLoss() throws IOException {
         try (LocalCluster cluster =
                 Clusters.start(ClusterSpec.of("power-loss-start", 3).withPreload(new DurableData()))) {
@@ -86,7 +86,7 @@ class PowerLossIT {
 
     /** JRaft has deleted the previous snapshot by then. */
     @Test
-    @Tag("release:crashes")
+    @Tag("gate:raft")
     void when_aFollowerLosesPowerBeforeItHasLoadedAReceivedSnapshot_then_itStartsWithThatSnapshot() {
         ClusterSpec spec = ClusterSpec.of("power-loss-install", 3)
                 .steady()

@@ -7,8 +7,10 @@ import io.trivet.torture.cluster.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Earlier releases, built from the repository's history below {@code target} of this module. */
 enum Release {
@@ -17,7 +19,8 @@ enum Release {
     V0_3("6725cacbbbbe84f2eb5cb7174ab722975e8e9e0a", 5),
     V0_4("eb6e410bf01ea11e6ad51904dc43317483e9b225", 6),
     V0_5("477f67159dd8e8bfe4c1ad2ea792cae5a6e3f77d", 7),
-    V0_6("a27ead3acfbb59e6f2daaf9c2d911553ca17ecd7", 8);
+    V0_6("a27ead3acfbb59e6f2daaf9c2d911553ca17ecd7", 8),
+    V0_7("27bc071b28c7fd1e36f78df16c664c5a0b71ae7c", 8);
 
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
@@ -42,6 +45,28 @@ enum Release {
     Release(String commit, int level) {
         this.commit = commit;
         this.level = level;
+    }
+
+    static Release last() {
+        return values()[values().length - 1];
+    }
+
+    static Release lastBelow(int level) {
+        return Stream.of(values())
+                .filter(release -> release.level < level)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    static List<Release> beforeLast() {
+        return List.of(values()).subList(0, values().length - 1);
+    }
+
+    /** The releases to upgrade from besides the last: the one before it and an older one in turn, or all if the level is new. */
+    static List<Release> toUpgradeFrom(int todaysLevel, int turn) {
+        List<Release> earlier = beforeLast();
+        int previous = earlier.size() - 1;
+        return todaysLevel > last().level ? earlier : List.of(earlier.get(turn % previous), earlier.get(previous));
     }
 
     /** The highest level that it knows. */

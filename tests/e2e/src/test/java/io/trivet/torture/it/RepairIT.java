@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repairs that lack something: another member, space, or the right to the data. */
-@Tag("release:repair-limits")
+@Tag("gate:repair")
 class RepairIT {
     private static final int UNUSABLE = 4;
     private static final int STORAGE_FAILED = 6;
@@ -195,7 +195,8 @@ class RepairIT {
 
     /** Such a node does not ask whether it is still a member, and names itself only in its first request. */
     @Test
-    void when_aDamagedNodeRunsTheLastRelease_then_itGetsDataOnlyAsAMember() throws IOException {
+    @Tag("gate:upgrades")
+    void when_aDamagedNodeRunsTheSixthRelease_then_itGetsDataOnlyAsAMember() throws IOException {
         try (LocalCluster cluster =
                 Clusters.start(ClusterSpec.of("repair-older", 3).with("raft.snapshot_log_entries", "10"))) {
             NodeProcess leader = cluster.nodes().get(0);

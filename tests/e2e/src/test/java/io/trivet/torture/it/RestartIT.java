@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three nodes that restart from their log alone. The tests share one history, which is the cluster's. */
 @TestMethodOrder(MethodOrderer.MethodName.class)
-@Tag("release:crashes")
+@Tag("gate:raft")
 class RestartIT {
 
     private static final int WRITES = 600;

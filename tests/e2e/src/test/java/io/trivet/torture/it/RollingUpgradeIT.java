@@ -2,12 +2,14 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import io.trivet.torture.Availability;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.RevisionCount;
 import io.trivet.torture.workload.Seed;
@@ -20,11 +22,13 @@ import java.util.Locale;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of an earlier release that are replaced by today's, one at a time, while clients read and write. */
 @Order(1) // takes long: begun last, it would run alone in the end
 class RollingUpgradeIT {
-    private static final int TODAYS_LEVEL = 8;
+    private static final int TODAYS_LEVEL = Level.NEWEST;
     private static final int BETWEEN_STEPS = 150;
 
     /** Far longer than an election takes, also on a machine that stands still for some seconds. */
@@ -35,45 +39,32 @@ class RollingUpgradeIT {
     private ProjectRoot old = today;
 
     @Test
-    @Tag("release:upgrade-0.1")
-    void when_nodesOfTheFirstReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.V0_1);
+    @Tag("gate:upgrades")
+    void when_nodesOfTheLastReleaseAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.last());
     }
 
-    @Test
-    @Tag("release:upgrade-0.2")
-    void when_nodesOfTheSecondReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.V0_2);
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("release:upgrades")
+    void when_nodesOfAnEarlierReleaseAreUpgraded_then_nothingIsLost(Release release) {
+        upgrade(release);
     }
 
-    @Test
-    @Tag("release:upgrade-0.3")
-    void when_nodesOfTheThirdReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.V0_3);
-    }
-
-    @Test
-    @Tag("release:upgrade-0.4")
-    void when_nodesOfTheFourthReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.V0_4);
-    }
-
-    @Test
-    @Tag("release:upgrade-0.5")
-    void when_nodesOfTheFifthReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.V0_5);
-    }
-
-    @Test
-    @Tag("gate")
-    void when_nodesOfTheSixthReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.V0_6);
+    /** Each commit is a turn. */
+    static List<Release> earlierReleases() {
+        if ("all".equals(System.getProperty("trivet.upgrades"))) {
+            return Release.beforeLast();
+        }
+        String commits = Tool.system("git", "rev-list", "--count", "HEAD");
+        return Release.toUpgradeFrom(TODAYS_LEVEL, Integer.parseInt(commits.strip()));
     }
 
     private void upgrade(Release release) {
+        System.out.println("RollingUpgradeIT: from " + release);
         old = release.build();
         int level = release.level();
-        ClusterSpec spec = ClusterSpec.of("upgrade-" + level, 3).with("raft.snapshot_log_entries", "200");
+        ClusterSpec spec = ClusterSpec.of("upgrade-" + release.ordinal(), 3).with("raft.snapshot_log_entries", "200");
         Seed seed = Seed.announce("RollingUpgradeIT");
         try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
             cluster.nodes().forEach(node -> node.install(old));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only {@code trivet archive} can load the S3 SDK. */
-@Tag("release:archive")
+@Tag("gate:backup")
 class S3ClassPathIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

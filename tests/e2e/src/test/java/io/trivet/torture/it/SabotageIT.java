@@ -27,7 +27,7 @@ class SabotageIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @ParameterizedTest
-    @Tag("release:sabotage-restart")
+    @Tag("release:torture")
     @CsvSource({"lost-entry, kill, 6, linearizable", "applied-twice, restart, 13, no node reports damage"})
     void when_aRestartLosesOrRepeatsEntries_then_tortureFindsAViolation(
             String sabotage, String faults, int seconds, String check) {
@@ -35,20 +35,20 @@ class SabotageIT {
     }
 
     @Test
-    @Tag("release:sabotage-disk")
+    @Tag("release:torture")
     void when_theDiskLacksWrites_then_tortureFindsAViolation() {
         assertFound("unsynced-log", 1, 10, "linearizable", "power-loss");
     }
 
     /** It shows only if a quorum writes while a node is away. With two faults at once, a busy machine seldom has one. */
     @Test
-    @Tag("release:sabotage-disk")
+    @Tag("release:torture")
     void when_aSnapshotLacksWrites_then_tortureFindsAViolation() {
         assertFound("snapshot-misses-writes", 1, 20, "no node reports damage", "snapshot", "--at-once", "1");
     }
 
     @ParameterizedTest
-    @Tag("release:sabotage-repair")
+    @Tag("release:torture")
     @CsvSource({"votes-too-early, forgetting, 22, linearizable", "different-replica, none, 3, no node reports damage"})
     void when_aNodeVotesTooEarlyOrAReplicaDiffers_then_tortureFindsAViolation(
             String sabotage, String faults, int seconds, String check) {
@@ -56,7 +56,7 @@ class SabotageIT {
     }
 
     @ParameterizedTest
-    @Tag("release:archive-torture")
+    @Tag("release:backup")
     @CsvSource({"unarchived-entry", "different-archive"})
     void when_theArchiveIsNotTheLog_then_tortureFindsAViolation(String sabotage) {
         assertFound(sabotage, 1, 5, "extracts", "none", "--archive", "--nodes", "1");
@@ -64,20 +64,20 @@ class SabotageIT {
 
     /** It shows only if a node stops during a round. One that is starved stops ten times a second. */
     @Test
-    @Tag("release:sabotage-pause")
+    @Tag("release:torture")
     void when_aReadUsesAnEarlierRound_then_tortureFindsAViolation() {
         assertFound("read-joins-round", 1, 15, "linearizable", "starve");
     }
 
     /** It shows only if the leader pauses for more than 0.5 s and less than an election takes: three times by this seed. */
     @Test
-    @Tag("release:sabotage-pause")
+    @Tag("release:torture")
     void when_aWriteIsForwardedTwice_then_tortureFindsAViolation() {
         assertFound("forwards-twice", 2759, 12, "linearizable", "pause", "--at-once", "1");
     }
 
     @ParameterizedTest
-    @Tag("release:sabotage")
+    @Tag("release:torture")
     @CsvSource({
         "reads-without-barrier, 2, 3, linearizable",
         "transaction-in-halves, 1, 3, watches",

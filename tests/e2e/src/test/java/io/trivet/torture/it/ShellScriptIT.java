@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a script relies on: exit code 0 means that it was done, 1 is an answer, and standard output has only data. */
-@Tag("release:scripts")
+@Tag("release:tools")
 @EnabledOnOs(OS.LINUX)
 class ShellScriptIT {
     private static final Path BIN = ProjectRoot.find().folder().resolve("bin");

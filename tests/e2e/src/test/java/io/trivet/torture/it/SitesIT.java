@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leader priorities as in docs/sites.md: two voters are close to each other, and a tie-breaker is 30 ms away. */
-@Tag("release:sites")
+@Tag("release:raft")
 class SitesIT {
     private static final Duration ROUND_TRIP = Duration.ofMillis(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -86,6 +86,7 @@ class SitesIT {
     }
 
     @Test
+    @Tag("release:upgrades")
     void when_theOthersRunTheLastRelease_then_theyHaveTheDefaultPriority() {
         ProjectRoot old = Release.V0_6.build();
         try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec("sites-mixed"))) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many sets and gets on one node with a small heap. */
-@Tag("release:memory")
+@Tag("gate:limits")
 class SmallHeapIT {
 
     private static final int CALLS = 30_000;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower that was away past the log downloads what it lacks of the leader's snapshot, if that fits on its disk. */
-@Tag("release:snapshots")
+@Tag("gate:raft")
 class SnapshotDownloadIT {
 
     private static final int IN_FLIGHT = 4;

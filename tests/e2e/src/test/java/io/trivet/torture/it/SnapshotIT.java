@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three nodes that take snapshots often. The tests share one history, which is the cluster's. */
 @TestMethodOrder(MethodOrderer.MethodName.class)
-@Tag("release:snapshots")
+@Tag("gate:raft")
 class SnapshotIT {
 
     private static final int BATCH = 1500;

@@ -82,7 +82,8 @@ class TakeoverIT {
     }
 
     @Test
-    @Tag("release:upgrade-0.4")
+    @Tag("release:takeover")
+    @Tag("release:upgrades")
     void when_aNodeOfTheFourthReleaseIsLeft_then_itIsRefused_butOnceThatIsLostToo_itWorks() throws IOException {
         ProjectRoot release = Release.V0_4.build();
         try (LocalCluster cluster = LocalCluster.layOut(PARENT, ClusterSpec.of("takeover-old-release", 3))) {

@@ -86,7 +86,7 @@ class TakeoverSafetyIT {
     }
 
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_aRemovedObserverHasTakenOverAsADrill_andIsAddedAgain_then_theClusterGoesOn() {
         try (LocalCluster cluster = start(ClusterSpec.of("takeover-drill", 3), 2)) {
             NodeProcess drill = cluster.nodes().get(2);
@@ -116,7 +116,7 @@ class TakeoverSafetyIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("gate:takeover")
     void when_killedVotersReturnOneByOne_then_noneOfThemStarts_andEachSaysToKeepItsData() {
         try (LocalCluster cluster = start(ClusterSpec.of("takeover-return", 3), 2)) {
             NodeProcess observer = cluster.nodes().get(2);
@@ -140,7 +140,7 @@ class TakeoverSafetyIT {
 
     /** The new cluster lists the node as removed, and the node asks for that too while it has no leader. */
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_aRunningNodeLearnsThatItWasLeftOut_then_eachStartSaysToKeepItsData() {
         try (LocalCluster cluster = start(ClusterSpec.of("takeover-left-out", 3), 2)) {
             NodeProcess old = cluster.nodes().get(0);
@@ -160,7 +160,7 @@ class TakeoverSafetyIT {
     }
 
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_aTokenWasRevoked_then_itMakesNoTakeover_afterACrashOrAtANodeThatMissedIt() {
         try (LocalCluster cluster = start(ClusterSpec.of("takeover-revoked", 3).withTokens(), 1)) {
             NodeProcess voter = cluster.nodes().get(0);
@@ -195,7 +195,7 @@ class TakeoverSafetyIT {
     }
 
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_aTokenExpiresDuringTheOutage_then_itStaysExpired() {
         try (LocalCluster cluster = start(ClusterSpec.of("takeover-expired", 2).withTokens(), 1)) {
             NodeProcess voter = cluster.nodes().get(0);
@@ -215,7 +215,7 @@ class TakeoverSafetyIT {
     }
 
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_certificatesAreWrong_then_aQuorumIsNotLost_andNothingIsDecided(@TempDir Path folder) throws IOException {
         try (LocalCluster cluster =
                 start(ClusterSpec.of("takeover-certificates", 2).withTls(), 1)) {
@@ -253,7 +253,7 @@ class TakeoverSafetyIT {
 
     /** Its store has only the leader's snapshot, which is older than its addition. */
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_theOnlySurvivorWasKilledBeforeItsFirstSnapshot_then_itTakesOverWithItsRevision() {
         ClusterSpec spec = ClusterSpec.of("takeover-new-member", 2);
         try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
@@ -278,7 +278,7 @@ class TakeoverSafetyIT {
     }
 
     @Test
-    @Tag("release:takeover-safety")
+    @Tag("release:takeover")
     void when_aRestoreMovesACrashedNodeAside_then_theRevisionsOfItsLogAreNotUsedAgain(@TempDir Path folder) {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("restore-crashed", 1))) {
             NodeProcess node = cluster.nodes().get(0);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.statemachine.command.Level;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.choice.FaultChoice;
@@ -34,7 +35,7 @@ class TortureIT {
 
     /** With faults that every machine permits; by this seed they hit the leader. The archive would take too long here. */
     @Test
-    @Tag("gate")
+    @Tag("gate:torture")
     void when_everythingIsOnAndProcessesAreKilledAndPaused_then_everyCheckHolds() throws Exception {
         Seed seed = Seed.announce("TortureIT", 2);
         torture(
@@ -51,7 +52,7 @@ class TortureIT {
 
     /** These faults compact no log, so the archive may have no gap. */
     @Test
-    @Tag("release:archive-torture")
+    @Tag("release:backup")
     void when_theClusterIsArchivedDuringFaults_then_extractsHaveItsDigests() throws Exception {
         Path report = torture(
                 Seed.ofCommit("TortureIT"),
@@ -70,22 +71,25 @@ class TortureIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"restore", "takeover"})
-    @Tag("release:torture-after")
+    @Tag("release:torture")
     void when_theClusterSucceedsAnother_then_everyCheckHolds(String after) throws Exception {
         tortureWithEverything("--after", after);
     }
 
     @Test
-    @Tag("release:upgrade-torture")
+    @Tag("release:upgrades")
     void when_theLastReleaseIsUpgradedUnderLoad_then_everyCheckHolds() throws Exception {
-        tortureWithEverything("--upgrade-from", Release.V0_6.build().folder().toString());
+        tortureWithEverything("--upgrade-from", Release.last().build().folder().toString());
     }
 
-    /** With the last release of a lower level. Long values are stored in its format, until the level rises under load. */
+    /** With the last release of a lower level. Data is stored in its format, until the level rises under load. */
     @Test
-    @Tag("release:upgrade-torture")
+    @Tag("release:upgrades")
     void when_theLevelIsHeld_then_everyCheckHolds() throws Exception {
-        tortureWithEverything("--upgrade-from", Release.V0_5.build().folder().toString(), "--hold-level");
+        tortureWithEverything(
+                "--upgrade-from",
+                Release.lastBelow(Level.NEWEST).build().folder().toString(),
+                "--hold-level");
     }
 
     /** With an observer behind a lossy line, besides three that vote. Faults for which the plan has no time follow it. */
@@ -102,14 +106,14 @@ class TortureIT {
 
     /** With the leader's clock ahead by days, twice, while clients repeat writes. */
     @Test
-    @Tag("release:faults")
+    @Tag("release:torture")
     void when_clocksJumpByDaysAndClientsHaveFaults_then_everyCheckHolds() throws Exception {
         torture(Seed.announce("TortureIT", 6), "--seconds", "18", "--faults", "clock-days,http2-clients");
     }
 
     /** Alone and under full load: only then does the other node fall behind so far that it needs the corrupt leader's snapshot. */
     @Test
-    @Tag("release:disks")
+    @Tag("release:repair")
     void when_aCorruptNodeLeads_then_everyCheckHolds() throws Exception {
         torture(Seed.announce("TortureIT", 1), "--seconds", "23", "--faults", "bitflip-lead");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Thousands of WebSockets stop in the middle of a message, at a node with a small heap. */
-@Tag("release:memory")
+@Tag("gate:limits")
 class UnfinishedMessagesIT {
 
     private static final int CONNECTIONS = 6_200;

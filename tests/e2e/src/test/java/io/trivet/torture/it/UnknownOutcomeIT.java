@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes whose outcome no node can know are answered 504, and those answered 503 never happen. */
-@Tag("release:elections")
+@Tag("gate:raft")
 class UnknownOutcomeIT {
 
     private static final int WRITES = 8;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hundreds of clients ask a node with a small heap for a large value in every way, and read nothing. */
-@Tag("release:memory")
+@Tag("gate:limits")
 class UnreadResponsesIT {
     private static final int CLIENTS = 600;
     private static final int PIPELINED = 8;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation notices services that are wrong. */
-@Tag("release:sabotage-simulation")
+@Tag("release:torture")
 class SabotageIT {
     private static final int VIOLATION = 1;
     private static final int FAILING_RUNS = 5;

@@ -36,7 +36,7 @@ class LargeHistoryTest {
      * some on which the search is given up.
      */
     @Test
-    @Tag("release:stress")
+    @Tag("release:torture")
     void when_aLargeHistoryLies_then_itIsDecided() {
         Random random = Seed.announce("LargeHistoryTest.largeLies", LIES_SEED).stream(5);
         int caught = 0;
