@@ -1,0 +1,62 @@
+package io.trivet.torture.it;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javassist.CtClass;
+import javassist.CtField;
+import javassist.Modifier;
+
+/** Finds the changes to the client's JAR with which a program stops compiling or linking. */
+final class ApiBreaks {
+    /** Its Javadoc says that it may change at any time. */
+    private static final String INTERNAL_PACKAGE = "io.trivet.client.http";
+
+    private ApiBreaks() {}
+
+    /** Returns a description of each class with such a change. The JARs' dependencies must be on the class path. */
+    static List<String> between(Path oldJar, Path newJar) {
+        Options options = Options.newDefault();
+        options.setOldArchives(List.of(new JApiCmpArchive(oldJar.toFile(), "old")));
+        options.setNewArchives(List.of(new JApiCmpArchive(newJar.toFile(), "new")));
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setOutputOnlyModifications(true);
+        options.addExcludeFromArgument(Optional.of(INTERNAL_PACKAGE), false);
+        JarArchiveComparator japicmp = new JarArchiveComparator(JarArchiveComparatorOptions.of(options));
+
+        List<String> breaks = new ArrayList<>();
+        for (JApiClass type : japicmp.compare(options.getOldArchives(), options.getNewArchives())) {
+            Optional<List<String>> components = type.getOldClass().flatMap(ApiBreaks::components);
+            if (!type.isBinaryCompatible() || !type.isSourceCompatible()) {
+                breaks.add(new StdoutOutputGenerator(options, new ArrayList<>(List.of(type))).generate());
+            } else if (components.isPresent()
+                    && !components.equals(type.getNewClass().flatMap(ApiBreaks::components))) {
+                // japicmp accepts this if the old constructor is kept.
+                breaks.add(type.getFullyQualifiedName() + ": record patterns need exactly the components "
+                        + components.get());
+            }
+        }
+        return breaks;
+    }
+
+    /** Empty unless the type is a public record. Its instance fields are its components, in their order. */
+    private static Optional<List<String>> components(CtClass type) {
+        if (!Modifier.isPublic(type.getModifiers())
+                || !Record.class.getName().equals(type.getClassFile2().getSuperclass())) {
+            return Optional.empty();
+        }
+        return Optional.of(Stream.of(type.getDeclaredFields())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .map(CtField::getName)
+                .toList());
+    }
+}
