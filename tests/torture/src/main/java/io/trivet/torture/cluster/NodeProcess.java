@@ -29,6 +29,7 @@ public final class NodeProcess {
     private ProjectRoot release;
     private @Nullable Process process;
     private boolean paused;
+    private List<String> wrapper = List.of();
     private List<String> configured = List.of();
     private List<String> priority = List.of();
     private int starts;
@@ -99,6 +100,11 @@ public final class NodeProcess {
         release = other;
     }
 
+    /** Sets the words before its command line, from its next start on. That program must keep the process id. */
+    public synchronized void wrap(List<String> words) {
+        wrapper = words;
+    }
+
     /** Sets further words for its command line, from its next start on. */
     public synchronized void configure(List<String> options) {
         configured = options;
@@ -126,6 +132,7 @@ public final class NodeProcess {
         }
         // The launcher's process becomes the JVM itself; there is no other one in between.
         List<String> command = new ArrayList<>(setup.prefix());
+        command.addAll(wrapper);
         command.addAll(List.of(
                 release.launcher().toString(),
                 "server",
