@@ -61,6 +61,7 @@
     <archunit.version>1.5.0</archunit.version>
     <byte-buddy.version>1.18.14</byte-buddy.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <commons-math.version>3.6.1</commons-math.version>
     <jmh.version>1.37</jmh.version>
     <!-- They check openapi.json. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -337,6 +338,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-math3</artifactId>
+        <version>${commons-math.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -41,6 +41,7 @@ public final class EtcdCluster implements FailingCluster {
     private final @Nullable Namespaces namespaces;
     private final @Nullable KubeadmCertificates tls;
     private final ProcessGroup processes = new ProcessGroup("etcd");
+    private List<String> wrapper = List.of();
 
     private EtcdCluster(
             Path folder,
@@ -90,6 +91,11 @@ public final class EtcdCluster implements FailingCluster {
         return "etcd";
     }
 
+    /** Sets the words before the members' command lines. That program must keep the process id. */
+    public void wrap(List<String> words) {
+        wrapper = words;
+    }
+
     /** Starts every member; does not wait until they serve. */
     public void startAll() {
         for (int member = 0; member < members.size(); member++) {
@@ -101,6 +107,7 @@ public final class EtcdCluster implements FailingCluster {
     public void start(int number) {
         NodeAddress member = members.get(number);
         List<String> command = new ArrayList<>(namespaces == null ? List.of() : namespaces.prefix(number));
+        command.addAll(wrapper);
         command.addAll(List.of("etcd", "--name", member.id()));
         command.addAll(List.of("--data-dir", data(member).toString()));
         command.addAll(List.of("--listen-client-urls", client(member), "--advertise-client-urls", client(member)));

@@ -4,6 +4,7 @@ import io.trivet.bench.load.archive.ArchiveCommand;
 import io.trivet.bench.load.compare.CompareCommand;
 import io.trivet.bench.load.failover.FailoverCommand;
 import io.trivet.bench.load.large.LargeCommand;
+import io.trivet.bench.load.pair.PairCommand;
 import io.trivet.bench.load.watch.WatchCommand;
 import io.trivet.torture.options.CommandLines;
 import io.trivet.torture.options.ToolCommand;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             RunCommand.class,
             CompareCommand.class,
+            PairCommand.class,
             LargeCommand.class,
             WatchCommand.class,
             ArchiveCommand.class,

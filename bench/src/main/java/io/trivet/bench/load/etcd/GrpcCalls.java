@@ -1,5 +1,7 @@
 package io.trivet.bench.load.etcd;
 
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -14,6 +16,14 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcCalls {
 
     private GrpcCalls() {}
+
+    /** Asks a member whether it is the leader, and waits for its response. False if there is none. */
+    public static boolean leads(ManagedChannel member, Duration timeout) {
+        return call(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout)
+                .thenApply(status -> status.getLeader() == status.getHeader().getMemberId())
+                .exceptionally(failure -> false)
+                .join();
+    }
 
     /**
      * Sends one request, also where the method takes a stream of them.

@@ -2,10 +2,8 @@ package io.trivet.bench.load.failover;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
-import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.trivet.bench.load.etcd.GrpcCalls;
@@ -77,7 +75,7 @@ final class SteadyWrites implements AutoCloseable {
                 "a member that leads",
                 PATIENCE,
                 () -> IntStream.range(0, members.size())
-                        .filter(member -> leads(members.get(member)))
+                        .filter(member -> GrpcCalls.leads(members.get(member), DEADLINE))
                         .boxed()
                         .findFirst());
     }
@@ -112,13 +110,6 @@ final class SteadyWrites implements AutoCloseable {
 
     private static boolean isServing(ManagedChannel member) {
         return put(member).handle((answer, failure) -> failure == null).join();
-    }
-
-    private static boolean leads(ManagedChannel member) {
-        return GrpcCalls.call(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), DEADLINE)
-                .thenApply(status -> status.getLeader() == status.getHeader().getMemberId())
-                .exceptionally(failure -> false)
-                .join();
     }
 
     private static CompletableFuture<PutResponse> put(ManagedChannel member) {

@@ -77,20 +77,12 @@ public final class Generator implements AutoCloseable {
         Run run = new Run(work, schedule, recorder, clients.size(), strict);
         Future<?> ticks = loop.scheduleAtFixedRate(() -> tick(run), 1, 1, TimeUnit.SECONDS);
         try {
-            loop.execute(() -> start(run));
+            loop.execute(() -> run.start(clients));
             return run.result().join();
         } catch (CompletionException e) {
             throw new IllegalStateException("the load could not be made: " + e.getMessage(), e);
         } finally {
             ticks.cancel(false);
-        }
-    }
-
-    private void start(Run run) {
-        try {
-            clients.forEach(client -> client.start(run));
-        } catch (RuntimeException e) {
-            run.result().completeExceptionally(e);
         }
     }
 

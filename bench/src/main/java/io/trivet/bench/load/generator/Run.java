@@ -1,5 +1,6 @@
 package io.trivet.bench.load.generator;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The state that the clients of one run share. Used only by the event loop thread, except for {@link #result}. */
@@ -27,6 +28,15 @@ final class Run {
         this.strict = strict;
     }
 
+    /** Starts the clients that take part. */
+    void start(List<Client> starting) {
+        try {
+            starting.forEach(client -> client.start(this));
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+        }
+    }
+
     Work work() {
         return work;
     }
@@ -48,7 +58,7 @@ final class Run {
     void failed(String code) {
         recorder.failed(code);
         if (strict) {
-            result.completeExceptionally(new IllegalStateException("a call outside the measurement failed: " + code));
+            result.completeExceptionally(new IllegalStateException("a call failed: " + code));
         }
     }
 

@@ -49,9 +49,13 @@ public interface Work {
 
     /** This many gets of random keys. */
     static Work sample(int count, int keys, long seed) {
-        Work endless = random(Mix.GET, keys, seed);
+        return random(Mix.GET, keys, seed).limit(count);
+    }
+
+    /** The next calls of this work, and no more. */
+    default Work limit(int calls) {
         int[] made = {0};
-        return () -> made[0]++ < count ? endless.next() : null;
+        return () -> made[0]++ < calls ? next() : null;
     }
 
     /** A set of every key, so many in one call. */

@@ -7,6 +7,7 @@ import io.trivet.bench.load.generator.Connector;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,14 @@ public final class EtcdTarget extends GrpcTarget {
     /** The same for any number of members. With certificates, {@link #interfaces} cannot reach them. */
     public static EtcdTarget start(Path parent, int members, @Nullable KubeadmCertificates tls) {
         EtcdCluster cluster = EtcdCluster.layOut(parent, "etcd", members, tls);
+        cluster.startAll();
+        return new EtcdTarget(cluster);
+    }
+
+    /** Starts three members with these words before their command lines. */
+    public static EtcdTarget start(Path parent, List<String> wrapper) {
+        EtcdCluster cluster = EtcdCluster.layOut(parent, "etcd", 3);
+        cluster.wrap(wrapper);
         cluster.startAll();
         return new EtcdTarget(cluster);
     }

@@ -6,13 +6,17 @@ import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.ProjectRoot;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +47,7 @@ public final class TrivetCluster extends TrivetEndpoints {
      */
     public static TrivetCluster start(Path parent, boolean tls) {
         ClusterSpec shipped = ClusterSpec.asShipped("trivet", NODES);
-        return start(parent, tls ? shipped.withTls() : shipped, tls);
+        return start(parent, tls ? shipped.withTls() : shipped, tls, node -> {});
     }
 
     /** The same for any number of nodes. With certificates, {@link #interfaces} cannot reach them. */
@@ -54,13 +58,26 @@ public final class TrivetCluster extends TrivetEndpoints {
                 spec = spec.with(setting.getKey(), setting.getValue());
             }
         }
-        return start(parent, spec, tls != null);
+        return start(parent, spec, tls != null, node -> {});
     }
 
-    private static TrivetCluster start(Path parent, ClusterSpec spec, boolean tls) {
+    /** Starts three nodes of any build, with these words before their command lines. */
+    public static TrivetCluster start(Path parent, ProjectRoot build, List<String> wrapper) {
+        // The CPU time of a compiler thread that has exited could not be told from that of requests.
+        ClusterSpec spec =
+                ClusterSpec.asShipped("trivet", NODES).withJavaOptions("-XX:-UseDynamicNumberOfCompilerThreads");
+        return start(parent, spec, false, node -> {
+            node.install(build);
+            node.wrap(wrapper);
+        });
+    }
+
+    private static TrivetCluster start(Path parent, ClusterSpec spec, boolean tls, Consumer<NodeProcess> prepare) {
         String more = System.getenv("TRIVET_JAVA_OPTS");
-        LocalCluster cluster = LocalCluster.start(parent, more == null ? spec : spec.withJavaOptions(more));
+        LocalCluster cluster = LocalCluster.layOut(parent, more == null ? spec : spec.withJavaOptions(more));
         try {
+            cluster.nodes().forEach(prepare);
+            cluster.startAll();
             TrivetCluster started = new TrivetCluster(cluster, tls ? "https://" : "http://");
             started.awaitEach("is ready", KvClient::ready);
             // Before its first write a store may take a revision for itself, of which no watcher hears.

@@ -98,7 +98,7 @@ final class WatchRun implements AutoCloseable {
                 heard / seconds, delays.getValueAtPercentile(50) / 1e6, delays.getValueAtPercentile(99) / 1e6);
     }
 
-    private static void await(CompletableFuture<Void> event, Duration patience) {
+    static void await(CompletableFuture<Void> event, Duration patience) {
         try {
             event.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

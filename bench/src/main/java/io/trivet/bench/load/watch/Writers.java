@@ -2,15 +2,12 @@ package io.trivet.bench.load.watch;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Connector;
-import io.trivet.bench.load.generator.Entry;
 import io.trivet.bench.load.generator.Keyspace;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -78,7 +75,7 @@ final class Writers {
         idle.forEach(writer -> writer.connection.close());
     }
 
-    private final class Writer implements AnswerListener {
+    private final class Writer implements SetListener {
 
         private final Connection connection;
 
@@ -102,26 +99,6 @@ final class Writers {
         @Override
         public void failed(String code) {
             done.completeExceptionally(new IllegalStateException("a set failed: " + code));
-        }
-
-        @Override
-        public void value(byte[] value, long revision) {
-            failed("it was a read");
-        }
-
-        @Override
-        public void page(List<Entry> records) {
-            failed("it was a list");
-        }
-
-        @Override
-        public void missing() {
-            failed("missing");
-        }
-
-        @Override
-        public void conflict() {
-            failed("conflict");
         }
     }
 }

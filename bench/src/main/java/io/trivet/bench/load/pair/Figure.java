@@ -1,0 +1,46 @@
+package io.trivet.bench.load.pair;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** What is measured of a line. Less is better. */
+enum Figure {
+    CPU_MICROS("CPU time", "us"),
+    ALLOCATED_KB("allocated", "KB"),
+    MEDIAN_MILLIS("median", "ms"),
+    P99_MILLIS("p99", "ms"),
+    /** The mean time from a set's response to its event. A faster write cannot hide a late event in it. */
+    EVENT_LAG_MILLIS("event lag", "ms"),
+    /** This and the next are CPU time that a whole line has left out. */
+    COMPILER_SECONDS("JIT compilers", "s"),
+    PERIODIC_SECONDS("integrity checks and monitor", "s");
+
+    /** Every line has these. */
+    static final Set<Figure> PER_OPERATION = Collections.unmodifiableSet(EnumSet.range(CPU_MICROS, P99_MILLIS));
+
+    private final String title;
+    private final String unit;
+
+    Figure(String title, String unit) {
+        this.title = title;
+        this.unit = unit;
+    }
+
+    String title() {
+        return title;
+    }
+
+    /** Formats a value with its unit. */
+    String format(double value) {
+        return String.format(Locale.ROOT, value >= 100 ? "%.0f %s" : value >= 10 ? "%.1f %s" : "%.2f %s", value, unit);
+    }
+
+    /** Its name in {@code result.json}. */
+    @JsonValue
+    String key() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,53 @@
+package io.trivet.bench.load.pair;
+
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * One line of the result: a workload, and how it is sent.
+ *
+ * @param clients how many requests are in flight
+ * @param percent of the usual number of operations and keys
+ */
+record Line(Workload workload, Api api, int clients, int percent) {
+    private static final int TURNS_PER_WARM_UP_TURN = 5;
+
+    enum Api {
+        HTTP,
+        GRPC;
+
+        /** Its name on a command line. */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The figures that are judged. */
+    Set<Figure> figures() {
+        return workload.isWatched() ? EnumSet.range(Figure.CPU_MICROS, Figure.EVENT_LAG_MILLIS) : Figure.PER_OPERATION;
+    }
+
+    int operationsPerTurn() {
+        return clients == 1 ? 1 : clients * workload.operationsPerClient();
+    }
+
+    /** How many turns of each cluster are measured. */
+    int turns() {
+        return Math.max(1, scaled(workload.operations(clients)) / operationsPerTurn());
+    }
+
+    int warmUpTurns() {
+        return Math.max(1, turns() / TURNS_PER_WARM_UP_TURN);
+    }
+
+    int scaled(int usual) {
+        return usual * percent / 100;
+    }
+
+    @Override
+    public String toString() {
+        return workload + ", " + api + ", " + clients + (clients == 1 ? " client" : " clients");
+    }
+}

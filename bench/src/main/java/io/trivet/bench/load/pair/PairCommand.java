@@ -1,0 +1,149 @@
+package io.trivet.bench.load.pair;
+
+import io.trivet.bench.load.measure.Measurement;
+import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.cluster.SlowSync;
+import io.trivet.torture.options.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code bin/bench pair}. */
+@Command(
+        name = "pair",
+        description = {
+            "Compares this build with others, request by request: CPU time, allocated bytes, median and p99 per operation.",
+            "  set, get        a value of 256 bytes; set-6k and get-6k have 6,000",
+            "  txn             one comparison and two puts",
+            "  list            a page of 100 records",
+            "  create-6k       a transaction that creates ten values of 6,000 bytes",
+            "  event-leader    a set, timed until a watcher on the leader has its event; event-follower likewise"
+        })
+public final class PairCommand extends Measurement {
+    private static final int MANY_CLIENTS = 32;
+
+    @Option(
+            names = "--with",
+            paramLabel = "BUILD",
+            description = "a checkout, an unpacked package, or etcd; may be given several times")
+    private List<String> others = new ArrayList<>();
+
+    @Option(names = "--build", paramLabel = "BUILD", description = "the build to judge; this checkout by default")
+    private @Nullable String judged;
+
+    @Option(
+            names = "--workloads",
+            paramLabel = "W",
+            split = ",",
+            description = "${COMPLETION-CANDIDATES}; all by default")
+    private List<Workload> workloads = List.of(Workload.values());
+
+    @Option(names = "--apis", paramLabel = "API", split = ",", description = "Trivet's APIs; etcd always gets gRPC")
+    private List<Line.Api> apis = List.of(Line.Api.values());
+
+    @Option(names = "--clients", paramLabel = "1..256", split = ",", description = "how many requests are in flight")
+    private List<Integer> clients = List.of(1, MANY_CLIENTS);
+
+    @Option(
+            names = "--sync-delay",
+            paramLabel = "0..100",
+            description = "milliseconds to add to each sync, such as 2 for a cloud's disk")
+    private int syncDelayMillis;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "2..1000",
+            description = "how often all is measured, each time on new clusters")
+    private int rounds = 8;
+
+    @Option(
+            names = "--scale",
+            paramLabel = "1..10000",
+            description = "percent of the usual number of operations and keys")
+    private int percent = 100;
+
+    @Override
+    public void complete() {
+        if (others.isEmpty()) {
+            throw new UsageException("pair needs --with, and a checkout, an unpacked package or etcd");
+        }
+    }
+
+    @Override
+    protected boolean measure() throws IOException {
+        List<Build> builds = new ArrayList<>(others.stream().map(Build::named).toList());
+        builds.add(0, judged == null ? new Build.Trivet("this checkout", ProjectRoot.find()) : Build.named(judged));
+        List<String> wrapper = SlowSync.wrapper(Duration.ofMillis(syncDelayMillis));
+        Path json = Files.createDirectories(report()).resolve("result.json");
+        Files.deleteIfExists(json);
+        Results results = new Results(builds.stream().map(this::prepare).toList());
+        out.println(describe());
+        for (int number = 1; number <= rounds; number++) {
+            out.printf(Locale.ROOT, "round %d of %d%n", number, rounds);
+            try (Round round = new Round()) {
+                round.start(builds, report(), wrapper);
+                if (!measure(round, results)) {
+                    round.violations().forEach(violation -> out.println("WRONG: " + violation));
+                    return false;
+                }
+            }
+            results.writeJson(json, describe());
+        }
+        out.println(results.text());
+        out.println("every response was right; each round's figures are in " + json);
+        return true;
+    }
+
+    /** Returns whether every response was right. */
+    private boolean measure(Round round, Results results) {
+        try {
+            round.measure(new Line(
+                    Workload.SET, Line.Api.GRPC, MANY_CLIENTS, percent)); // gets the nodes out of the interpreter
+            lines().forEach(line -> results.add(line, round.measure(line)));
+        } catch (IllegalStateException e) {
+            if (round.violations().isEmpty()) { // a lost key also fails its call
+                throw e;
+            }
+        }
+        return round.violations().isEmpty();
+    }
+
+    private String prepare(Build build) {
+        out.println("preparing " + build.name());
+        return build.name() + " (" + build.prepare() + ")";
+    }
+
+    List<Line> lines() {
+        Set<Line> lines = new LinkedHashSet<>();
+        for (Workload workload : EnumSet.copyOf(workloads)) {
+            for (Line.Api api : apis) {
+                // Many clients first: they get the code compiled sooner.
+                clients.stream()
+                        .sorted(Comparator.reverseOrder())
+                        .forEach(count -> lines.add(new Line(workload, api, count, percent)));
+            }
+        }
+        return List.copyOf(lines);
+    }
+
+    private String describe() {
+        return String.format(
+                Locale.ROOT,
+                "lines: %d, rounds: %d, scale: %d %%, sync delay: %d ms",
+                lines().size(),
+                rounds,
+                percent,
+                syncDelayMillis);
+    }
+}

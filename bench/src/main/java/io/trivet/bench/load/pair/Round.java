@@ -1,0 +1,95 @@
+package io.trivet.bench.load.pair;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** A new cluster of each build. One thread runs the clients of all, so that none has a better place on the machine. */
+final class Round implements AutoCloseable {
+    /** Followers work on after a write is acknowledged, and would delay the next cluster's turn. */
+    private static final long PAUSE_AFTER_WRITES_NANOS = 1_000_000;
+
+    private final EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("pair", true));
+    private final Map<Integer, Cluster> clusters = new ConcurrentSkipListMap<>();
+    private final Random random = new Random();
+
+    /** Starts the clusters at the same time, so that their periodic work coincides. Each has a numbered directory. */
+    void start(List<Build> builds, Path directory, List<String> wrapper) {
+        atOnce(
+                IntStream.range(0, builds.size()).boxed().toList(),
+                i -> clusters.put(i, new Cluster(builds.get(i), directory.resolve("cluster" + (i + 1)), wrapper)));
+    }
+
+    /** Returns the figures of each build. */
+    List<Map<Figure, Double>> measure(Line line) {
+        atOnce(clusters.values(), cluster -> cluster.ledger(line));
+        long seed = random.nextLong();
+        List<Trial> trials = new ArrayList<>();
+        try {
+            clusters.values().forEach(cluster -> trials.add(new Trial(group.next(), cluster, line, seed)));
+            rotate(trials, line, line.warmUpTurns());
+            trials.forEach(Trial::endWarmUp);
+            trials.forEach(Trial::startClocks);
+            rotate(trials, line, line.turns());
+            trials.forEach(Trial::stopClocks);
+            List<Map<Figure, Double>> figures =
+                    trials.stream().map(Trial::figures).toList();
+            trials.forEach(trial -> trial.check(seed));
+            return figures;
+        } finally {
+            trials.forEach(Trial::close);
+        }
+    }
+
+    private void rotate(List<Trial> trials, Line line, int turns) {
+        List<Trial> order = new ArrayList<>(trials);
+        for (int turn = 0; turn < turns; turn++) {
+            Collections.shuffle(order, random);
+            for (Trial trial : order) {
+                trial.takeTurn();
+                if (line.workload().writes()) {
+                    LockSupport.parkNanos(PAUSE_AFTER_WRITES_NANOS);
+                }
+            }
+        }
+    }
+
+    List<String> violations() {
+        return clusters.values().stream()
+                .flatMap(cluster -> cluster.violations().stream())
+                .toList();
+    }
+
+    /** Gives each item a thread, and waits for all, also if one fails. */
+    private static <T> void atOnce(Collection<T> items, Consumer<T> action) {
+        try {
+            CompletableFuture.allOf(items.stream()
+                            .map(item -> CompletableFuture.runAsync(
+                                    () -> action.accept(item), task -> new Thread(task).start()))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        atOnce(clusters.values(), Cluster::close);
+    }
+}

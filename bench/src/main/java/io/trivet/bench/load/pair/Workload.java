@@ -1,0 +1,85 @@
+package io.trivet.bench.load.pair;
+
+import io.trivet.bench.load.generator.Keyspace;
+import io.trivet.bench.load.generator.Mix;
+import io.trivet.bench.load.generator.Work;
+import java.util.Locale;
+
+/** The operations that are measured, in this order. Large values come last, as they leave background work behind. */
+enum Workload {
+    SET(150, 1_600),
+    GET(300, 3_200),
+    TXN(120, 960),
+    LIST(150, 640),
+    EVENT_LEADER(120, 1_280),
+    EVENT_FOLLOWER(120, 1_280),
+    GET_6K(300, 1_920),
+    SET_6K(120, 768),
+    CREATE_6K(90, 320);
+
+    private static final int KEYS = 1_000;
+    private static final int SMALL_BYTES = 256;
+    private static final int LARGE_BYTES = 6_000;
+    private static final int CREATED_AT_ONCE = 10;
+
+    private final int loneOperations;
+    private final int concurrentOperations;
+
+    Workload(int loneOperations, int concurrentOperations) {
+        this.loneOperations = loneOperations;
+        this.concurrentOperations = concurrentOperations;
+    }
+
+    /** About a second's work. It is a number and no time, so that all stores and JIT compilers reach the same state in each round. */
+    int operations(int clients) {
+        return clients == 1 ? loneOperations : concurrentOperations;
+    }
+
+    /** What each of many clients sends in a turn. Short turns cancel noise best, but events must overlap with later writes. */
+    int operationsPerClient() {
+        return isWatched() ? 4 : this == CREATE_6K ? 1 : 2;
+    }
+
+    boolean writes() {
+        return this != GET && this != LIST && this != GET_6K;
+    }
+
+    boolean isWatched() {
+        return this == EVENT_LEADER || this == EVENT_FOLLOWER;
+    }
+
+    /** Whether its keys are written before it runs. */
+    boolean needsRecords() {
+        return this != CREATE_6K;
+    }
+
+    /** Lines share their keys, unless they create them. */
+    Keyspace keyspace(Line line) {
+        int keys = Math.max(Work.PAGE, line.scaled(KEYS));
+        return switch (this) {
+            case SET, GET, TXN, LIST, EVENT_LEADER, EVENT_FOLLOWER -> new Keyspace(keys, SMALL_BYTES);
+            case GET_6K, SET_6K -> new Keyspace("large-", keys, LARGE_BYTES);
+            case CREATE_6K ->
+                new Keyspace(
+                        line.api() + "-" + line.clients() + "-",
+                        (line.warmUpTurns() + line.turns()) * line.operationsPerTurn() * CREATED_AT_ONCE,
+                        LARGE_BYTES);
+        };
+    }
+
+    Work work(int keys, long seed) {
+        return switch (this) {
+            case SET, SET_6K, EVENT_LEADER, EVENT_FOLLOWER -> Work.random(Mix.SET, keys, seed);
+            case GET, GET_6K -> Work.random(Mix.GET, keys, seed);
+            case TXN -> Work.random(Mix.TXN, keys, seed);
+            case LIST -> Work.random(Mix.LIST, keys, seed);
+            case CREATE_6K -> Work.fill(keys, CREATED_AT_ONCE);
+        };
+    }
+
+    /** Its name on a command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
