@@ -30,8 +30,8 @@ public final class Turns implements AutoCloseable {
      * @param atOnce how many clients
      * @throws IllegalStateException when a call fails, other than by a conflict
      */
-    public void take(Work work, int atOnce) {
-        Run run = new Run(work, Schedule.closedLoop(), recorder, atOnce, true);
+    public void take(Work work, Schedule schedule, int atOnce) {
+        Run run = new Run(work, schedule, recorder, atOnce, true);
         List<Client> next = List.copyOf(clients.subList(0, atOnce));
         Collections.rotate(clients, -atOnce);
         loop.execute(() -> run.start(next));

@@ -12,7 +12,7 @@ enum Figure {
     ALLOCATED_KB("allocated", "KB"),
     MEDIAN_MILLIS("median", "ms"),
     P99_MILLIS("p99", "ms"),
-    /** The mean time from a set's response to its event. A faster write cannot hide a late event in it. */
+    /** The median time from a set's response to its event. A faster write cannot hide a late event in it. */
     EVENT_LAG_MILLIS("event lag", "ms"),
     /** This and the next are CPU time that a whole line has left out. */
     COMPILER_SECONDS("JIT compilers", "s"),

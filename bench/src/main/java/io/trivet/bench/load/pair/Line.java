@@ -1,5 +1,6 @@
 package io.trivet.bench.load.pair;
 
+import io.trivet.bench.load.generator.Schedule;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -7,11 +8,14 @@ import java.util.Set;
 /**
  * One line of the result: a workload, and how it is sent.
  *
- * @param clients how many requests are in flight
+ * @param clients how many requests may be in flight
  * @param percent of the usual number of operations and keys
  */
 record Line(Workload workload, Api api, int clients, int percent) {
     private static final int TURNS_PER_WARM_UP_TURN = 5;
+
+    /** Writes overlap at this rate. At full speed, the wait for a CPU would hide the delay of their events. */
+    private static final int WATCHED_SETS_PER_SECOND = 500;
 
     enum Api {
         HTTP,
@@ -27,6 +31,12 @@ record Line(Workload workload, Api api, int clients, int percent) {
     /** The figures that are judged. */
     Set<Figure> figures() {
         return workload.isWatched() ? EnumSet.range(Figure.CPU_MICROS, Figure.EVENT_LAG_MILLIS) : Figure.PER_OPERATION;
+    }
+
+    Schedule schedule() {
+        return workload.isWatched() && clients > 1
+                ? Schedule.fixedRate(WATCHED_SETS_PER_SECOND, clients)
+                : Schedule.closedLoop();
     }
 
     int operationsPerTurn() {

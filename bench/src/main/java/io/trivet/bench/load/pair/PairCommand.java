@@ -52,7 +52,7 @@ public final class PairCommand extends Measurement {
     @Option(names = "--apis", paramLabel = "API", split = ",", description = "Trivet's APIs; etcd always gets gRPC")
     private List<Line.Api> apis = List.of(Line.Api.values());
 
-    @Option(names = "--clients", paramLabel = "1..256", split = ",", description = "how many requests are in flight")
+    @Option(names = "--clients", paramLabel = "1..256", split = ",", description = "how many requests may be in flight")
     private List<Integer> clients = List.of(1, MANY_CLIENTS);
 
     @Option(

@@ -155,7 +155,7 @@ final class Results {
         if (Math.abs(change) >= RESOLUTION && difference.isSignificantAmong(figures)) {
             return Optional.of(change > 0 ? Finding.WORSE : Finding.BETTER);
         }
-        // A few slow requests decide these two, so chance alone often moves them by a tenth.
+        // Chance alone often moves these two by a tenth.
         boolean isNoisy = figure == Figure.P99_MILLIS || figure == Figure.EVENT_LAG_MILLIS;
         boolean isSuspect = !isNoisy || difference.isSignificantAmong(1);
         return change > TOLERATED && isSuspect ? Optional.of(Finding.UNCLEAR) : Optional.empty();

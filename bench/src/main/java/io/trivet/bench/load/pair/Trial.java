@@ -3,6 +3,7 @@ package io.trivet.bench.load.pair;
 import io.netty.channel.EventLoop;
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Ledger;
+import io.trivet.bench.load.generator.Schedule;
 import io.trivet.bench.load.generator.Turns;
 import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.measure.CpuClock;
@@ -57,7 +58,7 @@ final class Trial implements AutoCloseable {
     /** Sends the requests of one turn, and waits for their responses and events. */
     void takeTurn() {
         try {
-            turns.take(work.limit(line.operationsPerTurn()), line.clients());
+            turns.take(work.limit(line.operationsPerTurn()), line.schedule(), line.clients());
             if (events != null) {
                 events.awaitEvents();
             }
@@ -101,7 +102,7 @@ final class Trial implements AutoCloseable {
      * @throws IllegalStateException when the members' roles have changed, so that the figures do not compare
      */
     void check(long seed) {
-        turns.take(Work.sample(READ_BACK, ledger.begun(), seed), line.clients());
+        turns.take(Work.sample(READ_BACK, ledger.begun(), seed), Schedule.closedLoop(), line.clients());
         if (cluster.leader(loop) != leader) {
             throw new IllegalStateException(this + ": the leader has changed; is the machine overloaded?");
         }
@@ -115,7 +116,7 @@ final class Trial implements AutoCloseable {
             latencies = delays.afterRequest();
             figures.put(
                     Figure.EVENT_LAG_MILLIS,
-                    Math.max(LEAST_LAG_MILLIS, delays.afterResponse().getMean() / 1e6));
+                    Math.max(LEAST_LAG_MILLIS, delays.afterResponse().getValueAtPercentile(50) / 1e6));
         }
         figures.put(Figure.MEDIAN_MILLIS, latencies.getValueAtPercentile(50) / 1e6);
         figures.put(Figure.P99_MILLIS, latencies.getValueAtPercentile(99) / 1e6);

@@ -11,8 +11,8 @@ enum Workload {
     GET(300, 3_200),
     TXN(120, 960),
     LIST(150, 640),
-    EVENT_LEADER(120, 1_280),
-    EVENT_FOLLOWER(120, 1_280),
+    EVENT_LEADER(120, 640),
+    EVENT_FOLLOWER(120, 640),
     GET_6K(300, 1_920),
     SET_6K(120, 768),
     CREATE_6K(90, 320);
@@ -35,9 +35,9 @@ enum Workload {
         return clients == 1 ? loneOperations : concurrentOperations;
     }
 
-    /** What each of many clients sends in a turn. Short turns cancel noise best, but events must overlap with later writes. */
+    /** What each of many clients sends in a turn. Short turns cancel noise best. */
     int operationsPerClient() {
-        return isWatched() ? 4 : this == CREATE_6K ? 1 : 2;
+        return isWatched() || this == CREATE_6K ? 1 : 2;
     }
 
     boolean writes() {
