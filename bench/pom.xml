@@ -115,6 +115,16 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <configuration>
+          <excludes>
+            <!-- Only the JDK's com.sun APIs attach to a JVM and count the bytes of its threads. -->
+            <exclude>**/JvmAllocations.class</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
