@@ -22,6 +22,13 @@ class BenchTest {
     }
 
     @Test
+    void when_helpIsAskedFor_then_thereAreNoWarnings() {
+        Tool help = bench("--help");
+        assertEquals(Bench.CORRECT, help.exitCode());
+        assertEquals("", help.messages());
+    }
+
+    @Test
     void when_peerIsNotInstalled_then_theLineThatInstallsItIsPrinted() {
         Tool compare = bench("compare", "--with", "etcd");
         assertEquals(Bench.CANNOT_RUN, compare.exitCode(), compare.messages());

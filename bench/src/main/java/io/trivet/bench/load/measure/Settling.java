@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 public final class Settling {
     /** The description of {@code --settle}. */
     public static final String HELP =
-            "the most seconds of warm-up for each system; it ends once the JIT compilers take under 5 %% of the CPU time,"
+            "the most seconds of warm-up for each system; it ends once the JIT compilers take under 5 percent of the CPU time,"
                     + " after at least 32,768 requests for each node";
 
     private static final Duration STEP = Duration.ofSeconds(5);
