@@ -36,6 +36,11 @@ record Difference(double ours, double theirs, double standardError, int rounds) 
         return ours / theirs * Math.expm1(margin(ALPHA));
     }
 
+    /** The lower end of that interval. */
+    double leastChange() {
+        return ours / theirs * Math.exp(-margin(ALPHA)) - 1;
+    }
+
     /** Whether chance cannot explain it, although it was picked from so many figures (Bonferroni's correction). */
     boolean isSignificantAmong(int figures) {
         return Math.abs(Math.log(ours / theirs)) > margin(ALPHA / figures);

@@ -48,6 +48,11 @@ record Line(Workload workload, Api api, int clients, int percent) {
         return Math.max(1, scaled(workload.operations(clients)) / operationsPerTurn());
     }
 
+    /** How many are measured. */
+    int operations() {
+        return turns() * operationsPerTurn();
+    }
+
     int warmUpTurns() {
         return Math.max(1, turns() / TURNS_PER_WARM_UP_TURN);
     }

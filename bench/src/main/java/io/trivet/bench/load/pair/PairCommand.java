@@ -73,6 +73,9 @@ public final class PairCommand extends Measurement {
             description = "percent of the usual number of operations and keys")
     private int percent = 100;
 
+    @Option(names = "--settle", paramLabel = "0..3600", description = "the most seconds of warm-up in each round")
+    private Duration settle = Duration.ofSeconds(60);
+
     @Override
     public void complete() {
         if (others.isEmpty()) {
@@ -108,8 +111,12 @@ public final class PairCommand extends Measurement {
     /** Returns whether every response was right. */
     private boolean measure(Round round, Results results) {
         try {
-            round.measure(new Line(
-                    Workload.SET, Line.Api.GRPC, MANY_CLIENTS, percent)); // gets the nodes out of the interpreter
+            List<Line> sets = apis.stream()
+                    .map(api -> new Line(Workload.SET, api, MANY_CLIENTS, percent))
+                    .toList();
+            if (!round.settle(sets, settle)) {
+                out.println("  the JIT compilers are still busy, which blurs latencies; raise --settle");
+            }
             lines().forEach(line -> results.add(line, round.measure(line)));
         } catch (IllegalStateException e) {
             if (round.violations().isEmpty()) { // a lost key also fails its call

@@ -80,7 +80,7 @@ final class Results {
         StringBuilder table = new StringBuilder(row("", columns, Figure::title));
         rows.forEach(line ->
                 table.append(row(line.toString(), columns, figure -> cell(figure, difference(line, figure, other)))));
-        return table + row("median error", columns, figure -> medianError(rows, figure, other)) + "\n";
+        return table + row("typical error", columns, figure -> medianError(rows, figure, other)) + "\n";
     }
 
     private static String row(String title, Set<Figure> columns, Function<Figure, String> cell) {
@@ -92,17 +92,21 @@ final class Results {
     private static String cell(Figure figure, Difference difference) {
         return String.format(
                 Locale.ROOT,
-                "%s %+6.1f %% +-%4.1f",
+                "%s %+6.1f %% %s",
                 figure.format(difference.ours()),
                 100 * difference.change(),
-                100 * difference.error());
+                error(difference.error()));
     }
 
     private String medianError(List<Line> rows, Figure figure, int other) {
         List<Double> errors = rows.stream()
                 .map(line -> difference(line, figure, other).error())
                 .toList();
-        return String.format(Locale.ROOT, "+-%4.1f", 100 * Spread.of(errors).median());
+        return error(Spread.of(errors).median());
+    }
+
+    private static String error(double error) {
+        return String.format(Locale.ROOT, error < 0.99 ? "+-%4.1f" : "+-%4.0f", 100 * error);
     }
 
     private String leftOut(Figure figure, int other) {
@@ -127,7 +131,7 @@ final class Results {
             }
         }
         boolean differs = found.containsKey(Finding.WORSE) || found.containsKey(Finding.BETTER);
-        return (differs ? "" : "No difference was found.\n")
+        return (differs ? "" : "No significant difference.\n")
                 + String.join("", found.values())
                 + (found.containsKey(Finding.UNCLEAR)
                         ? "Chance may explain an unclear figure. Repeat its line alone, with more --rounds or a larger --scale.\n"
@@ -136,7 +140,7 @@ final class Results {
 
     /** Without a finding, a figure may still be worse. */
     private String blindSpots(int other) {
-        StringJoiner counts = new StringJoiner(", ", "Lines whose error could hide a loss of 10 %: ", ".\n");
+        StringJoiner counts = new StringJoiner(", ", "Further lines whose error could hide a loss of 10 %: ", ".\n");
         for (Figure figure : Figure.PER_OPERATION) {
             long hidden = lines.keySet().stream()
                     .map(line -> difference(line, figure, other))
@@ -164,11 +168,13 @@ final class Results {
     private static String describe(Finding finding, Line line, Figure figure, Difference difference) {
         return String.format(
                 Locale.ROOT,
-                "%-7s %s: %s %+.1f %%, %s against %s\n",
+                "%-7s %s: %s %+.1f %% (%+.0f to %+.0f), %s against %s\n",
                 finding,
                 line,
                 figure.title(),
                 100 * difference.change(),
+                100 * difference.leastChange(),
+                100 * (difference.change() + difference.error()),
                 figure.format(difference.ours()),
                 figure.format(difference.theirs()));
     }

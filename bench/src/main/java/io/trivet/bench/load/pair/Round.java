@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,6 +24,9 @@ final class Round implements AutoCloseable {
     /** Followers work on after a write is acknowledged, and would delay the next cluster's turn. */
     private static final long PAUSE_AFTER_WRITES_NANOS = 1_000_000;
 
+    /** From this share of a cluster's CPU time on, its JIT compilers delay the requests of all clusters. */
+    private static final double BUSY_COMPILERS = 0.2;
+
     private final EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("pair", true));
     private final Map<Integer, Cluster> clusters = new ConcurrentSkipListMap<>();
     private final Random random = new Random();
@@ -32,6 +36,24 @@ final class Round implements AutoCloseable {
         atOnce(
                 IntStream.range(0, builds.size()).boxed().toList(),
                 i -> clusters.put(i, new Cluster(builds.get(i), directory.resolve("cluster" + (i + 1)), wrapper)));
+    }
+
+    /** Repeats some lines until no cluster's JIT compilers are busy. Returns false if the time is up before that. */
+    boolean settle(List<Line> lines, Duration limit) {
+        long start = System.nanoTime();
+        for (int done = 0; System.nanoTime() - start < limit.toNanos(); done++) {
+            Line line = lines.get(done % lines.size());
+            if (measure(line).stream().noneMatch(figures -> isCompiling(line, figures)) && done + 1 >= lines.size()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isCompiling(Line line, Map<Figure, Double> figures) {
+        double compilers = figures.getOrDefault(Figure.COMPILER_SECONDS, 0.0);
+        double requests = figures.getOrDefault(Figure.CPU_MICROS, 0.0) / 1e6 * line.operations();
+        return compilers >= BUSY_COMPILERS * (compilers + requests);
     }
 
     /** Returns the figures of each build. */

@@ -87,7 +87,7 @@ final class Trial implements AutoCloseable {
 
     /** What an operation has cost since the warm-up. */
     Map<Figure, Double> figures() {
-        double operations = (double) line.turns() * line.operationsPerTurn();
+        int operations = line.operations();
         Map<Figure, Double> figures = drainLatencies();
         figures.put(Figure.CPU_MICROS, cpuNanos.getOrDefault(ThreadKind.REQUESTS, 0L) / 1e3 / operations);
         figures.put(Figure.ALLOCATED_KB, Math.max(1, cluster.allocatedBytes() - allocatedBefore) / 1e3 / operations);

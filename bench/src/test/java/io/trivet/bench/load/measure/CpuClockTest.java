@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("gate:tools")
+@Tag("gate")
 class CpuClockTest {
     private static final long BURNT_NANOS = 500_000_000;
 

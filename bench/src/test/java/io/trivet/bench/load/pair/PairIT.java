@@ -40,7 +40,7 @@ class PairIT {
                         + ProjectRoot.find().launcher() + "' \"$@\"\n");
         assertTrue(launcher.toFile().setExecutable(true));
         Path report = Path.of("target", "it", "pair").toAbsolutePath();
-        String options = "pair --with etcd --rounds 2 --scale 1 --clients 1,4 --sync-delay " + SYNC_MILLIS;
+        String options = "pair --with etcd --rounds 2 --scale 1 --settle 0 --clients 1,4 --sync-delay " + SYNC_MILLIS;
         List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));
         arguments.addAll(List.of("--build", other.toString(), "--report", report.toString()));
         Tool.project(TIMEOUT, "bin/bench", arguments.toArray(String[]::new)).checked();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("gate:tools")
+@Tag("gate")
 class ResultsTest {
     private static final int ROUNDS = 8;
     private static final int LINES = 36;
@@ -30,12 +30,13 @@ class ResultsTest {
         assertEquals(10, difference.theirs(), 1e-9);
         assertEquals(Math.exp(0.2) - 1, difference.change(), 1e-9);
         assertEquals(Math.exp(0.2 + 4.303 * 0.1 / Math.sqrt(3)) - Math.exp(0.2), difference.error(), 1e-3);
+        assertEquals(Math.exp(0.2 - 4.303 * 0.1 / Math.sqrt(3)) - 1, difference.leastChange(), 1e-3);
     }
 
     @Test
     void when_buildsAreEqual_then_fewRunsFindADifference_despiteTheirManyFigures() {
         long falseAlarms = IntStream.range(0, 40)
-                .filter(run -> !report(1, 0.2).contains("No difference was found"))
+                .filter(run -> !report(1, 0.2).contains("No significant difference"))
                 .count();
         assertTrue(falseAlarms <= 4, falseAlarms + " of 40");
     }
@@ -52,7 +53,7 @@ class ResultsTest {
 
     @Test
     void when_aCertainChangeIsTiny_then_itIsNoFinding() {
-        assertTrue(report(1.02, 0).contains("No difference was found."));
+        assertTrue(report(1.02, 0).contains("No significant difference."));
     }
 
     @Test

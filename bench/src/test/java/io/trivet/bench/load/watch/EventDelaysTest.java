@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("gate:tools")
+@Tag("gate")
 class EventDelaysTest {
     private static final long BEGUN_AT = 10;
 
