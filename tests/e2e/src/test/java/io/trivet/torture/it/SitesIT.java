@@ -87,7 +87,7 @@ class SitesIT {
 
     @Test
     @Tag("release:upgrades")
-    void when_theOthersRunTheLastRelease_then_theyHaveTheDefaultPriority() {
+    void when_theOthersRunTheSixthRelease_then_theyHaveTheDefaultPriority() {
         ProjectRoot old = Release.V0_6.build();
         try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec("sites-mixed"))) {
             NodeProcess today = cluster.nodes().get(0);
