@@ -15,6 +15,7 @@ final class Gaps {
 
     /**
      * A node compacts its log only up to a snapshot. The archiver learns of that before it takes the base that ends the gap.
+     * A base that was already under way splits the gap in two.
      *
      * @param logLines of all nodes
      */
@@ -26,12 +27,20 @@ final class Gaps {
                 snapshots.add(Long.parseLong(snapshot.group(1)));
             }
         }
-        return gaps.stream()
-                .filter(gap -> snapshots
+        List<Span> compacted = gaps.stream()
+                .filter(gap -> !snapshots
                         .subSet(gap.from().index(), false, gap.to().index(), true)
                         .isEmpty())
+                .toList();
+        return gaps.stream()
+                .filter(gap -> compacted.stream().noneMatch(other -> other.equals(gap) || areAdjacent(gap, other)))
                 .map(gap -> "the archive has a gap from index " + gap.from().index() + " to "
                         + gap.to().index() + ", where no node has a snapshot")
                 .toList();
+    }
+
+    private static boolean areAdjacent(Span one, Span other) {
+        return one.to().index() == other.from().index()
+                || other.to().index() == one.from().index();
     }
 }
