@@ -1,6 +1,7 @@
 package io.trivet.bench.load.pair;
 
 import io.trivet.bench.load.measure.Measurement;
+import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.SlowSync;
 import io.trivet.torture.options.UsageException;
@@ -90,12 +91,13 @@ public final class PairCommand extends Measurement {
         List<String> wrapper = SlowSync.wrapper(Duration.ofMillis(syncDelayMillis));
         Path json = Files.createDirectories(report()).resolve("result.json");
         Files.deleteIfExists(json);
+        Path clusters = report().resolve("pair-clusters");
         Results results = new Results(builds.stream().map(this::prepare).toList());
         out.println(describe());
         for (int number = 1; number <= rounds; number++) {
             out.printf(Locale.ROOT, "round %d of %d%n", number, rounds);
             try (Round round = new Round()) {
-                round.start(builds, report(), wrapper);
+                round.start(builds, clusters, wrapper);
                 if (!measure(round, results)) {
                     round.violations().forEach(violation -> out.println("WRONG: " + violation));
                     return false;
@@ -103,6 +105,7 @@ public final class PairCommand extends Measurement {
             }
             results.writeJson(json, describe());
         }
+        LocalCluster.deleteTree(clusters);
         out.println(results.text());
         out.println("every response was right; each round's figures are in " + json);
         return true;
@@ -114,7 +117,7 @@ public final class PairCommand extends Measurement {
             List<Line> sets = apis.stream()
                     .map(api -> new Line(Workload.SET, api, MANY_CLIENTS, percent))
                     .toList();
-            if (!round.settle(sets, settle)) {
+            if (!settle.isZero() && !round.settle(sets, settle)) {
                 out.println("  the JIT compilers are still busy, which blurs latencies; raise --settle");
             }
             lines().forEach(line -> results.add(line, round.measure(line)));

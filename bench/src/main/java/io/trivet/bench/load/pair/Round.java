@@ -31,7 +31,7 @@ final class Round implements AutoCloseable {
     private final Map<Integer, Cluster> clusters = new ConcurrentSkipListMap<>();
     private final Random random = new Random();
 
-    /** Starts the clusters at the same time, so that their periodic work coincides. Each has a numbered directory. */
+    /** Starts the clusters at the same time, so that they are equally old. Each has a numbered directory. */
     void start(List<Build> builds, Path directory, List<String> wrapper) {
         atOnce(
                 IntStream.range(0, builds.size()).boxed().toList(),

@@ -1,12 +1,14 @@
 package io.trivet.bench.load.pair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.options.CommandLines;
@@ -43,7 +45,11 @@ class PairIT {
         String options = "pair --with etcd --rounds 2 --scale 1 --settle 0 --clients 1,4 --sync-delay " + SYNC_MILLIS;
         List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));
         arguments.addAll(List.of("--build", other.toString(), "--report", report.toString()));
-        Tool.project(TIMEOUT, "bin/bench", arguments.toArray(String[]::new)).checked();
+        LocalCluster.deleteTree(report);
+        Tool pair = Tool.project(TIMEOUT, "bin/bench", arguments.toArray(String[]::new))
+                .checked();
+        assertFalse(pair.output().contains("--settle"), pair::output);
+        assertEquals(List.of("result.json"), List.of(report.toFile().list()));
 
         JsonNode result =
                 new ObjectMapper().readTree(report.resolve("result.json").toFile());
