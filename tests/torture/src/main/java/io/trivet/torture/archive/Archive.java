@@ -119,7 +119,7 @@ public final class Archive {
     }
 
     /** Runs {@code snapshot verify}, and returns the digest of a backup's store. */
-    String content(Path backup) {
+    public String content(Path backup) {
         return json(trivet(List.of("snapshot", "verify", backup.toString(), "--json")))
                 .required("content_sha256")
                 .asText();

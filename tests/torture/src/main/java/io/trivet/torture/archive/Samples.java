@@ -16,7 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Linearizable backups of running nodes, which show what the cluster had at some log indexes. Unlike a check, a backup adds no entry to
  * the log, whose last one the fault {@code quiet} has chosen. Thread-safe.
  */
-final class Samples {
+public final class Samples {
+    private static final String LOG = "/v1/log?consistency=stale";
+
     /** @param proposed the leader's clock at the backup's last entry; empty if the node has not told it */
     record Sample(Backup backup, Optional<Instant> proposed) {}
 
@@ -24,16 +26,22 @@ final class Samples {
     private final AtomicInteger numbers = new AtomicInteger();
     private final List<Sample> all = new CopyOnWriteArrayList<>();
 
-    Samples(Path folder) {
+    public Samples(Path folder) {
         this.folder = Unchecked.get(() -> Files.createDirectories(folder));
     }
 
-    /** Empty when the node sends no backup now. */
-    Optional<Backup> take(NodeProcess node) {
+    /**
+     * Empty when the node sends no backup now, or serves no log. A node before 0.7.0 serves none, and its backup may lack the time of a
+     * compaction. The archiver takes no base from it either.
+     */
+    public Optional<Backup> take(NodeProcess node) {
+        if (get(node, LOG).isEmpty()) {
+            return Optional.empty();
+        }
         return get(node, "/v1/snapshot").map(bytes -> {
             Path file = folder.resolve(numbers.incrementAndGet() + "-" + node.id() + ".trivet");
             Backup backup = Backup.of(Unchecked.get(() -> Files.write(file, bytes)));
-            Optional<byte[]> page = get(node, "/v1/log?consistency=stale&after=" + backup.index());
+            Optional<byte[]> page = get(node, LOG + "&after=" + backup.index());
             all.add(new Sample(backup, page.flatMap(log -> proposed(ByteBuffer.wrap(log), backup.index()))));
             return backup;
         });
