@@ -105,9 +105,9 @@ public final class PairCommand extends Measurement {
             }
             results.writeJson(json, describe());
         }
-        LocalCluster.deleteTree(clusters);
         out.println(results.text());
         out.println("every response was right; each round's figures are in " + json);
+        LocalCluster.deleteTree(clusters);
         return true;
     }
 
