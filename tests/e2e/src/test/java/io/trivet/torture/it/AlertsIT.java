@@ -25,10 +25,13 @@ import org.junit.jupiter.api.Test;
 class AlertsIT {
     private static final Path TESTS = Path.of("tests/e2e/src/test/resources/alerts-test.yaml");
 
+    /** promtool needs half a minute of CPU time in one thread, and competes with the clusters of other tests. */
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
     @Test
     void when_metricsTellOfTrouble_then_theAlertsFire_andNotBefore() {
         assumeTrue(Tool.installed("promtool"), "skipped: promtool is not installed");
-        Tool.run(Duration.ofMinutes(2), Map.of(), List.of("promtool", "test", "rules", TESTS.toString()))
+        Tool.run(LIMIT, Map.of(), List.of("promtool", "test", "rules", TESTS.toString()))
                 .checked();
     }
 
