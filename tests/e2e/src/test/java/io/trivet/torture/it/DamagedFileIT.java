@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk flips a bit. The damage stays on its node, and that is the node that exits. */
-@Tag("release:repair")
+@Tag("gate:repair")
 class DamagedFileIT {
 
     private static final int UNUSABLE = 4;

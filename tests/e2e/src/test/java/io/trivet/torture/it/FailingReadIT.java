@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The operating system fails reads. Only an error that proves corruption leads to a repair, and no error passes for success. */
-@Tag("release:repair")
+@Tag("gate:repair")
 class FailingReadIT {
     private static final NativeLibrary LIBRARY = new NativeLibrary("failingreads");
 

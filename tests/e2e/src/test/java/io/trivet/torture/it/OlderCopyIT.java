@@ -69,7 +69,7 @@ class OlderCopyIT {
 
     /** A hands over to B before it stops, so B and C elect a second leader of that term, whose log then looks like that of A. */
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_theNodeWasStopped_then_itExitsAndTheManualSavesItsWrites(@TempDir Path folder) {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("older-copy-stopped", 3))) {
             NodeProcess a = cluster.nodes().get(0);
@@ -98,7 +98,7 @@ class OlderCopyIT {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_theNodeWasKilled_then_itExitsAllTheSame() {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("older-copy-killed", 3))) {
             NodeProcess a = cluster.nodes().get(0);
@@ -112,7 +112,7 @@ class OlderCopyIT {
     }
 
     @Test
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_theNodeWasFrozen_then_itExitsWhenItWakesUp() {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("older-copy-frozen", 3))) {
             NodeProcess a = cluster.nodes().get(0);
@@ -127,7 +127,7 @@ class OlderCopyIT {
     /** B and C elect a leader in a term that A had, or in an earlier one. No client writes there. */
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
-    @Tag("release:repair")
+    @Tag("gate:repair")
     void when_termsAreForgottenToo_then_itIsTheReturningNodeThatExits(int terms) {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("older-copy-terms-" + terms, 3))) {
             NodeProcess a = cluster.nodes().get(0);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader's disk hangs or is slow, while its followers hear it. The seconds that are printed are no part of the tests. */
-@Tag("release:raft")
+@Tag("gate:raft")
 class SickLeaderIT {
 
     private static final WriteOptions BRIEF = WriteOptions.PLAIN.within(Duration.ofMillis(300));
