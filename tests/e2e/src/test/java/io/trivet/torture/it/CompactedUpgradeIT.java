@@ -78,7 +78,7 @@ class CompactedUpgradeIT {
         ProjectRoot old = release.build();
         cluster.nodes().forEach(node -> node.install(old));
         Clusters.revive(cluster);
-        Poll.until("the level has risen", Clusters.PATIENCE, () -> cluster.level() == release.level());
+        cluster.awaitRaisedLevel(Clusters.PATIENCE);
         return cluster.nodes();
     }
 
