@@ -124,7 +124,7 @@ limits:
   max_operations: 1000  # an integer from 1 to 10000
   # The maximum size of a transaction request.
   max_transaction: 8MiB  # a size from 1KiB to 8MiB
-  # Memory for the bodies of all requests in flight; must fit the largest, as JSON. Unread responses get as much.
+  # Memory for request bodies, as far as the heap allows; must fit the largest, as JSON. Unread responses get as much.
   max_inflight_bytes: 64MiB  # a size from 1KiB to 1024GiB
   # How many forwarded writes may wait for a connection to the leader; more are rejected as overload.
   max_forwards: 4096  # an integer from 1 to 1000000

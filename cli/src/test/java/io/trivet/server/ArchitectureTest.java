@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.statemachine.storage.RecordCodec;
@@ -132,6 +133,19 @@ class ArchitectureTest {
                         "the machine decides",
                         access -> OF_THE_MACHINE.stream()
                                 .anyMatch(access.getTarget().getFullName()::startsWith)))
+                .check(CLASSES);
+    }
+
+    /** Otherwise nothing would add the shares up. */
+    @Test
+    void when_aPartOfANodeNeedsMemory_then_itAsksTheBudget() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.trivet.server.cli..")
+                .and()
+                .doNotBelongToAnyOf(MemoryBudget.class)
+                .should()
+                .callMethod(Runtime.class, "maxMemory")
                 .check(CLASSES);
     }
 

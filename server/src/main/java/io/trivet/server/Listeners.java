@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
@@ -35,7 +36,7 @@ final class Listeners {
     final HttpServer http;
 
     /** @throws Refusal when a certificate cannot be used, or an address is not available, that for members included */
-    Listeners(Scheduler scheduler, NodeConfig config, Parts parts) {
+    Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget memory, Parts parts) {
         this.scheduler = scheduler;
         this.config = config;
         this.parts = parts;
@@ -54,7 +55,7 @@ final class Listeners {
         raftTls = openTls("raft", config.raft().tls(), 1);
         clients = parts.add(IoThreads.start("trivet-clients", config.http().ioThreads()));
         try {
-            http = new HttpServer(scheduler, config, clients, httpTls, audit, metrics, scrapes);
+            http = new HttpServer(scheduler, config, memory, clients, httpTls, audit, metrics, scrapes);
         } catch (RuntimeException e) {
             throw cannotListen("http", config.http().listen(), e);
         }

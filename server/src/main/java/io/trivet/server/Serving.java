@@ -80,6 +80,7 @@ final class Serving {
                 store,
                 workers,
                 config.limits().maxInflightReads(),
+                local.memory(),
                 http::hasRoom,
                 whileServing,
                 metrics);
@@ -101,6 +102,7 @@ final class Serving {
                 raft::damaged,
                 metrics));
         warnIfOpen();
+        local.memory().shortfall().ifPresent(LOG::info);
         retention.start();
         expiry.start();
         WaitService waits = local.opened(
@@ -144,7 +146,7 @@ final class Serving {
         WatchQuota quota = new WatchQuota(
                 config.limits().maxWatches(),
                 config.http().maxConnections(),
-                Runtime.getRuntime().maxMemory() / 4);
+                local.memory().openRequests());
         Duration patience = config.raft().maxStalenessForWatches();
         return new WatchService(
                 scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);

@@ -2,7 +2,7 @@ package io.trivet.server;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.config.DirectMemory;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.server.failure.Refusal;
@@ -81,7 +81,8 @@ final class Start {
         ConfiguredFiles.check(config);
         DataFolder folder = parts.add(DataFolder.open(config));
         locked = folder;
-        Listeners listeners = new Listeners(scheduler, config, parts);
+        MemoryBudget memory = MemoryBudget.of(config);
+        Listeners listeners = new Listeners(scheduler, config, memory, parts);
         supervisor.listens(listeners.http::readiness, listeners.clients.each());
         RepairMetrics.register(listeners.metrics, folder);
         new RepairFolder(folder).recover();
@@ -89,6 +90,7 @@ final class Start {
         LocalNode node = new LocalNode(
                 scheduler,
                 config,
+                memory,
                 folder,
                 Version.current(),
                 notingDamage(),
@@ -112,7 +114,7 @@ final class Start {
     private Recovered recover(LocalNode node, Position position) throws IOException {
         DataFolder folder = node.folder();
         folder.prepareRaft();
-        Store store = parts.add(Store.open(folder.store(), config.clusterId(), storeOptions()));
+        Store store = parts.add(Store.open(folder.store(), config.clusterId(), storeOptions(node.memory())));
         StoreMetrics metrics = new StoreMetrics(scheduler, node.metrics(), store);
         metrics.register(config.limits().maxStoreBytes());
         RecoverRules.requireReaches(position.lastIndex(), store.appliedIndex());
@@ -141,12 +143,12 @@ final class Start {
         return raft;
     }
 
-    private StoreOptions storeOptions() {
+    private StoreOptions storeOptions(MemoryBudget memory) {
         NodeConfig.Storage storage = config.storage();
         return new StoreOptions(
                 storage.blockCacheBytes(),
                 storage.rowCacheBytes(),
-                storage.valueCacheBytesWith(DirectMemory.limit()),
+                Math.min(storage.valueCacheBytes(), memory.valueCacheBytes()),
                 storage.writeBufferBytes(),
                 OpenFiles.ofProcess().forStore());
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.metrics.Metrics;
@@ -66,8 +67,15 @@ class HttpStopTest {
                     ? null
                     : TlsConnections.open(
                             SystemScheduler.INSTANCE, "http.tls", config.http().tls(), 1);
-            HttpServer server =
-                    new HttpServer(SystemScheduler.INSTANCE, config, threads, tls, null, new Metrics(), Runnable::run);
+            HttpServer server = new HttpServer(
+                    SystemScheduler.INSTANCE,
+                    config,
+                    MemoryBudget.of(config),
+                    threads,
+                    tls,
+                    null,
+                    new Metrics(),
+                    Runnable::run);
             List<Thread> clients = new ArrayList<>();
             for (int c = 0; c < CLIENTS; c++) {
                 Thread client = new Thread(() -> ask(port, answers));

@@ -315,7 +315,7 @@ class HttpWireTest {
                                 idle.add(http);
                                 http.send(get);
                             }
-                            return RawHttp.status(large.port(), get) == 503;
+                            return RawHttp.status(large.port(), "GET /v1/kv/large?timeout=500ms" + END + "\r\n") == 503;
                         });
                 assertEquals(404, RawHttp.status(large.port(), "GET /v1/kv/small" + END + "\r\n"));
                 // What was done must not get a 503, after which clients do it again.

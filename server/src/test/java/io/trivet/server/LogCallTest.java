@@ -173,11 +173,11 @@ class LogCallTest {
         for (int i = 0; i < 5; i++) {
             client.put("k", new byte[MIB], options -> {});
         }
-        int requests = 100;
+        int requests = 20;
         try (RawHttp2 stalled = new RawHttp2(TestTls.connect(node.port()))) {
             stalled.openWindow(0, 1 << 30); // only the streams' windows are used up
             for (int i = 0; i < requests; i++) {
-                stalled.get(2 * i + 1, "/v1/log?after=" + start.last());
+                stalled.get(2 * i + 1, "/v1/log?timeout=1s&after=" + start.last());
             }
             for (int begun = 0; begun < requests; ) {
                 begun += stalled.next().type() == RawHttp2.HEADERS ? 1 : 0;

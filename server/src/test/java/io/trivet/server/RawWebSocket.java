@@ -85,6 +85,20 @@ final class RawWebSocket implements AutoCloseable {
         if ((first & FINAL) == 0) {
             throw new IOException("a message has several frames");
         }
+        return frame(first);
+    }
+
+    /** Joins the frames of a message. */
+    JsonNode fragmentedMessage() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (int first = 0; (first & FINAL) == 0; ) {
+            first = in.readUnsignedByte();
+            text.append(frame(first).text());
+        }
+        return JSON.readTree(text.toString());
+    }
+
+    private Frame frame(int first) throws IOException {
         int small = in.readUnsignedByte();
         long length = small == 127 ? in.readLong() : small == 126 ? in.readUnsignedShort() : small;
         byte[] payload = new byte[(int) length];

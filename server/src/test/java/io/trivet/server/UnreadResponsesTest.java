@@ -8,31 +8,34 @@ import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client leaves responses unread until they fill their memory. It speaks HTTP/2, so that no socket's buffer takes them. */
+/** Clients leave responses unread until they fill their memory. They speak HTTP/2, so that no socket's buffer takes them. */
 class UnreadResponsesTest {
     private static final int MIB = 1 << 20;
     private static final int LIMIT_MIB = 16;
 
     private TestNode node;
-    private RawHttp2 stalled;
+    private final List<RawHttp2> stalled = new ArrayList<>();
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=" + LIMIT_MIB + "MiB");
         node.awaitReady();
         put("large", MIB);
-        stalled = new RawHttp2(TestTls.connect(node.port()));
     }
 
     @AfterEach
     void stop() throws IOException {
-        stalled.close();
+        for (RawHttp2 client : stalled) {
+            client.close();
+        }
         node.close();
     }
 
@@ -43,8 +46,9 @@ class UnreadResponsesTest {
         assertEquals(200, node.send("GET", "/v1/kv/short", null).statusCode());
     }
 
-    /** On a slow machine the stalled client may be gone by then, and the transaction succeeds. */
+    /** The transaction succeeds if the stalled clients are gone in time. */
     @Test
+    @Tag("gate")
     void when_thereIsNoRoomForWhatATransactionReturns_then_itsOutcomeIsKnown() throws Exception {
         String get = "{\"op\":\"get\",\"key\":\"large\"}";
         fill();
@@ -59,47 +63,72 @@ class UnreadResponsesTest {
 
     @Test
     @Tag("gate")
-    void when_aWatchNeedsTheMemoryOfUnreadReads_then_theyAreCutOff() throws Exception {
+    void when_aReadNeedsTheMemoryOfUnreadOnes_then_theyAreCutOff_andItIsServed() throws Exception {
         fill();
-        try (WatchClient reading = new WatchClient(node.port(), "key=large&from=oldest")) {
-            assertTrue(reading.nextData().data().length() > MIB);
-        }
+
+        assertEquals(
+                MIB, node.send("GET", "/v1/kv/large?timeout=30s", null).body().length());
         Poll.until(this::hasReset);
     }
 
     /** Each takes buffers, however short it is. */
     @Test
     @Tag("gate")
-    void when_manyTinyResponsesAreUnread_then_theyAreRefusedOrCutOff() throws Exception {
+    void when_manyTinyResponsesAreUnread_then_othersAreServed_andFurtherOnesRefused() throws Exception {
         put("tiny", 3_000);
+        RawHttp2 client = connect();
         for (int i = 0; i < 2_000; i++) {
-            stalled.get(2 * i + 1, "/v1/kv/tiny");
-            if (i % 100 == 99) {
-                assertEquals(200, node.send("GET", "/v1/kv/tiny", null).statusCode());
+            client.request("GET", "/v1/kv/tiny", 0);
+        }
+
+        Poll.until(() -> {
+            assertEquals(200, node.send("GET", "/v1/kv/large", null).statusCode());
+            client.request("GET", "/v1/kv/tiny", 0);
+            return hasReset();
+        });
+    }
+
+    @Test
+    @Tag("gate")
+    void when_aClientLeavesSomeStreamsUnread_then_theyGiveWayToItsOthers() throws Exception {
+        RawHttp2 client = connect();
+        client.openWindow(0, 1 << 30); // only the streams' windows are used up
+        int streams = LIMIT_MIB / 2;
+        for (int i = 0; i < streams; i++) {
+            client.request("GET", "/v1/kv/large?timeout=30s", 0);
+        }
+
+        for (int begun = 0; begun < streams; ) {
+            begun += client.next().isOk() ? 1 : 0;
+        }
+    }
+
+    private RawHttp2 connect() throws IOException {
+        RawHttp2 client = new RawHttp2(TestTls.connect(node.port()));
+        stalled.add(client);
+        return client;
+    }
+
+    /** Begins as many large responses as there is memory for. */
+    private void fill() throws Exception {
+        for (int i = 0; i < LIMIT_MIB * 3 / 4 - 1; i++) {
+            RawHttp2 client = connect();
+            client.get("/v1/kv/large");
+            client.await(RawHttp2.HEADERS, 1);
+        }
+    }
+
+    /** Reads what has come for the stalled clients, which open no window. */
+    private boolean hasReset() throws IOException {
+        for (RawHttp2 client : stalled) {
+            client.ping();
+            for (RawHttp2.Frame frame = client.next(); frame.type() != RawHttp2.PING; frame = client.next()) {
+                if (frame.type() == RawHttp2.RST_STREAM) {
+                    return true;
+                }
             }
         }
-        Poll.until(() -> node.send("GET", "/v1/kv/large", null).statusCode() == 200 && hasReset());
-    }
-
-    /** Asks for twice as much as there is memory for. Returns once each response has begun. */
-    private void fill() throws Exception {
-        stalled.openWindow(0, 1 << 30); // only the streams' windows are used up
-        for (int i = 0; i < 2 * LIMIT_MIB; i++) {
-            stalled.get(2 * i + 1, "/v1/kv/large");
-        }
-        for (int answered = 0; answered < 2 * LIMIT_MIB; ) {
-            answered += stalled.next().type() == RawHttp2.HEADERS ? 1 : 0;
-        }
-    }
-
-    /** Reads what has come for the stalled client, which opens no window. */
-    private boolean hasReset() throws IOException {
-        stalled.ping();
-        RawHttp2.Frame frame = stalled.next();
-        while (frame.type() != RawHttp2.PING && frame.type() != RawHttp2.RST_STREAM) {
-            frame = stalled.next();
-        }
-        return frame.type() == RawHttp2.RST_STREAM;
+        return false;
     }
 
     private void put(String key, int bytes) {

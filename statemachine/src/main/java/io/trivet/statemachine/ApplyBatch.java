@@ -2,6 +2,7 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.accounts.Tokens;
+import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.checkpoint.Rebase;
 import io.trivet.statemachine.command.Command;
@@ -39,6 +40,7 @@ import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -64,6 +66,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final Tokens tokens;
     private final Map<ByteBuffer, Row> changed = new HashMap<>();
     private final Map<ByteBuffer, Row> lookedUp = new HashMap<>();
+
+    /** The long values that outcomes hold. Hundreds of commands in one entry may return the same one, and share it. */
+    private final Map<ValueRef, WeakReference<byte[]>> returned = new HashMap<>();
+
     private final Batch batch;
     private List<KeyChange> changes = new ArrayList<>();
     private StoreState state;
@@ -333,7 +339,17 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     @Override
     public KeyRecord record(byte[] row) {
-        return values.record(row);
+        if (!RecordCodec.isValueApart(row)) {
+            return values.record(row);
+        }
+        WeakReference<byte[]> known = returned.get(LongValues.ref(row));
+        byte[] value = known == null ? null : known.get();
+        if (value != null) {
+            return LongValues.record(row, value);
+        }
+        KeyRecord record = values.record(row);
+        returned.put(LongValues.ref(row), new WeakReference<>(record.value()));
+        return record;
     }
 
     /** Goes on with the index of the locks from before {@link Level#SIXTH_RELEASE}; see {@link #isWritten}. */
@@ -457,6 +473,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         values.written();
         batch.reset();
         changed.clear();
+        returned.clear(); // after a migration, the same name may stand for another value
         changes = new ArrayList<>();
         supersededBytes = 0;
         if (flushes) {

@@ -17,6 +17,14 @@ public interface ChangeListener {
         return true;
     }
 
+    /**
+     * Whether it needs the previous records of changes that have so many bytes in all. If not, long values are not read for it, and it must not
+     * decode those records.
+     */
+    default boolean needsPrevious(long bytes) {
+        return true;
+    }
+
     /** A {@link Command.Check} was applied, and nothing after it. */
     default void checked(long index, Command.Check check) {}
 

@@ -47,18 +47,17 @@ final class Locking {
         if (row == null) {
             return grant(lock.key(), request);
         }
-        KeyRecord record = batch.record(row);
-        Holder holder = record.holder();
+        Holder holder = RecordCodec.decodeWithoutValue(row).holder();
         if (holder != null && Arrays.equals(holder.ticket(), request.ticket())) {
             waiters.remove(batch.batch(), lock.key(), request.ticket()); // if it was handed over
-            return setExpiry(lock.key(), record, request.lifetime(), request.ttl());
+            return setExpiry(lock.key(), batch.record(row), request.lifetime(), request.ttl());
         } else if (lock.waits()) {
             return waiters.add(batch.batch(), lock.key(), request, batch.token(), time())
                     ? new Outcome.LockQueued(batch.state().revision())
                     : batch.rejected(Reason.TOO_MANY_WAITERS);
         }
         waiters.remove(batch.batch(), lock.key(), request.ticket());
-        return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(record));
+        return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(batch.record(row)));
     }
 
     private Outcome grant(byte[] key, LockRequest request) {

@@ -70,7 +70,11 @@ final class PublishedState {
         this.state = state;
         List<KeyChange> whole = null;
         for (ChangeListener listener : listeners) {
-            if (!changes.isEmpty() && listener.isAwaiting()) {
+            if (changes.isEmpty() || !listener.isAwaiting()) {
+                continue;
+            } else if (!listener.needsPrevious(KeyChange.totalBytes(changes))) {
+                listener.changed(changes);
+            } else {
                 whole = whole != null
                         ? whole
                         : changes.stream().map(change -> change.whole(values)).toList();

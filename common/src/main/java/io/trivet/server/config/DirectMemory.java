@@ -5,17 +5,15 @@ import java.util.List;
 import java.util.Locale;
 
 /** The memory outside the heap that the caches share with the connections. Stateless. */
-public final class DirectMemory {
+final class DirectMemory {
     private static final String OPTION = "-XX:MaxDirectMemorySize=";
     private static final String UNITS = "kmgt";
 
     private DirectMemory() {}
 
     /** How many bytes the JVM allows: as many as for the heap, unless {@code -XX:MaxDirectMemorySize} is set. */
-    public static long limit() {
-        return limit(
-                ManagementFactory.getRuntimeMXBean().getInputArguments(),
-                Runtime.getRuntime().maxMemory());
+    static long limit(long heap) {
+        return limit(ManagementFactory.getRuntimeMXBean().getInputArguments(), heap);
     }
 
     /** @param options those that the JVM has accepted, from its environment too; the last one counts */

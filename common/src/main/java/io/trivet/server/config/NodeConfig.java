@@ -243,12 +243,7 @@ public record NodeConfig(
             long valueCacheBytes,
             long writeBufferBytes,
             boolean repairs,
-            int maxRepairsPerDay) {
-        /** Connections need most of what the row cache leaves of the {@link DirectMemory}. */
-        public long valueCacheBytesWith(long directBytes) {
-            return Math.min(valueCacheBytes, Math.max(0, directBytes - rowCacheBytes) / 6);
-        }
-    }
+            int maxRepairsPerDay) {}
 
     /**
      * The audit log.

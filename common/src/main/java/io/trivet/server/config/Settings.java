@@ -278,7 +278,7 @@ public final class Settings {
             "limits.max_inflight_bytes",
             size("1KiB", "1024GiB"),
             "64MiB",
-            "Memory for the bodies of all requests in flight; must fit the largest, as JSON. Unread responses get as much.");
+            "Memory for request bodies, as far as the heap allows; must fit the largest, as JSON. Unread responses get as much.");
     static final Setting<Integer> MAX_FORWARDS = setting(
             "limits.max_forwards",
             integer(1, 1_000_000),

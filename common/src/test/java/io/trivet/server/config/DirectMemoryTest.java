@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectMemoryTest {
     @Test
     void when_noLimitIsSet_then_itIsThatOfTheHeap() {
-        assertEquals(Runtime.getRuntime().maxMemory(), DirectMemory.limit());
+        assertEquals(1 << 30, DirectMemory.limit(1 << 30));
     }
 
     @ParameterizedTest

@@ -37,14 +37,6 @@ class SettingsTest {
     }
 
     @Test
-    void when_theHeapIsSmall_then_theValueCacheShrinks() {
-        Storage storage = new Storage(48L << 20, 48L << 20, 64L << 20, 32L << 20, true, 2);
-        assertEquals(64L << 20, storage.valueCacheBytesWith(490L << 20));
-        assertEquals(10L << 20, storage.valueCacheBytesWith(108L << 20));
-        assertEquals(0, storage.valueCacheBytesWith(40L << 20));
-    }
-
-    @Test
     void when_keyIsInTable_then_itHasSample() {
         assertEquals(paths(), List.copyOf(Samples.GOOD.keySet()));
     }

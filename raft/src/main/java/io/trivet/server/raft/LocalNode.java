@@ -2,6 +2,7 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.metrics.Metrics;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record LocalNode(
         Scheduler scheduler,
         NodeConfig config,
+        MemoryBudget memory,
         DataFolder folder,
         String version,
         FatalErrorHandler fatal,

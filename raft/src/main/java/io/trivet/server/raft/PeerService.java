@@ -20,6 +20,7 @@ import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.Write;
+import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -209,6 +210,15 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private static CompletableFuture<PeerResponse> propose(WriteQueue writes, byte[] body, Deadline deadline) {
         List<Write> forwarded = ProposalCodec.decode(ByteBuffer.wrap(body)).writes();
         return writes.proposeForwarded(forwarded, deadline)
-                .thenApply(outcomes -> PeerResponse.ok(OutcomeCodec.encode(outcomes)));
+                .thenApply(outcomes -> PeerResponse.ok(encoded(outcomes, writes.maxBytes())));
+    }
+
+    /** A member forwards few writes that return much. But a record may have grown since it looked, and hundreds may return that. */
+    private static byte[] encoded(List<Outcome> outcomes, long maxBytes) {
+        byte[] bytes = OutcomeCodec.encode(outcomes, maxBytes);
+        if (bytes == null) {
+            throw FailureException.unknown("the leader had no memory for the write's result");
+        }
+        return bytes;
     }
 }

@@ -165,6 +165,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 level,
                 queueMetrics,
                 config.limits().maxInflightWrites(),
+                local.memory().transferBytes(),
                 config.raft().electionTimeout());
         admin = new ClusterAdmin(context, level, sender, memberThread);
         WriteQueue queue = writes;
@@ -219,6 +220,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         JRaftNode started = local.opened(JRaftNode.start(
                 scheduler,
                 config,
+                local.memory(),
                 members.formation().groupId(config.clusterId()),
                 members.firstVoters(),
                 applier,

@@ -1,12 +1,14 @@
 package io.trivet.server.http;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.config.Quota;
 import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
 import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.connection.TransferMemory;
+import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.transport.IoThreads;
@@ -21,6 +23,7 @@ import io.undertow.util.Headers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
@@ -35,12 +38,19 @@ final class BodyReader {
     /** How long a client that did not send its body in time may take to read the answer. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
+    /** What a client can send of a paused request: the first frame, and one window. */
+    private static final int PAUSED_BYTES = 96 << 10;
+
+    private static final Duration RETRY = Duration.ofMillis(50);
     private static final byte[] NOTHING = {};
 
     private final TransferMemory memory;
+    private final Quota openRequests;
     private final Duration timeout;
 
-    BodyReader(BodyLimits limits) {
+    /** @param openRequests counts the beginnings of messages that wait for memory */
+    BodyReader(BodyLimits limits, Quota openRequests) {
+        this.openRequests = openRequests;
         this.memory = limits.memory();
         this.timeout = limits.timeout();
     }
@@ -150,7 +160,10 @@ final class BodyReader {
         private TransferMemory.@Nullable Share share;
 
         /** As the client has said it; negative if it has not. */
-        private final long length;
+        private long length;
+
+        /** Set while a message waits for memory. Lets its client send on. */
+        private @Nullable Runnable resume;
 
         private byte[] body = NOTHING;
 
@@ -211,6 +224,7 @@ final class BodyReader {
 
         private boolean end() {
             timer.remove();
+            resume();
             boolean first = !ended;
             ended = true;
             return first;
@@ -223,10 +237,56 @@ final class BodyReader {
                 return;
             } else if (size + piece.length > limit.bytes()) {
                 refuseRest(ErrorAnswers.tooLarge(limit.detail()));
-            } else if (!add(piece)) {
+            } else if ((size == 0 && !isLast && !reserveMessage(piece)) || !add(piece)) {
                 refuseRest(tooManyBytes());
-            } else if (isLast && share.settle(size) && end()) {
+            } else if (isLast && Objects.requireNonNull(share).settle(size) && end()) {
                 received.accept(size == body.length ? body : Arrays.copyOf(body, size));
+            } else if (share != null) {
+                share.progressed(piece.length);
+            }
+        }
+
+        /**
+         * A message of gRPC begins with its length. A long one waits until there is memory for all of it, as etcd's clients do not repeat a refused
+         * write. Returns false if it cannot wait.
+         */
+        private boolean reserveMessage(byte[] first) {
+            long bytes = length < 0 ? GrpcMessages.announcedBytes(exchange, first) : -1;
+            if (bytes <= PAUSED_BYTES || bytes > limit.bytes() || share == null || !share.settle(0)) {
+                return true;
+            }
+            length = bytes;
+            if (takeMemory(length)) {
+                return true;
+            }
+            resume = openRequests.hasSpare(PAUSED_BYTES) ? ClientConnection.pauseRequest(exchange) : null;
+            if (resume == null) {
+                return false;
+            }
+            openRequests.take(PAUSED_BYTES);
+            awaitMemory();
+            return true;
+        }
+
+        private void awaitMemory() {
+            IoThreads.after(exchange.getIoThread(), RETRY, () -> {
+                if (ended || exchange.isComplete()) {
+                    resume();
+                } else if (takeMemory(length)) {
+                    timer.remove();
+                    timer = IoThreads.after(exchange.getIoThread(), timeout, this::late);
+                    resume();
+                } else {
+                    awaitMemory();
+                }
+            });
+        }
+
+        private void resume() {
+            if (resume != null) {
+                openRequests.giveBack(PAUSED_BYTES);
+                resume.run();
+                resume = null;
             }
         }
 
@@ -238,8 +298,10 @@ final class BodyReader {
                 size = needed;
                 return hasMemory(needed);
             } else if (needed > body.length) {
-                int room = (int) (length >= needed ? length : Math.min(2L * needed, limit.bytes()));
-                if (!hasMemory(room)) {
+                int room = resume != null
+                        ? PAUSED_BYTES
+                        : (int) (length >= needed ? length : Math.min(2L * needed, limit.bytes()));
+                if (room < needed || !hasMemory(room)) {
                     return false;
                 }
                 body = Arrays.copyOf(body, room);
@@ -250,7 +312,7 @@ final class BodyReader {
         }
 
         private boolean hasMemory(int bytes) {
-            return length >= 0 || (share != null && share.grow(bytes));
+            return bytes <= length || (share != null && share.grow(bytes));
         }
 
         private void giveBack() {
@@ -278,7 +340,7 @@ final class BodyReader {
         }
 
         private void late() {
-            giveUp(ErrorAnswers.bodyTimeout());
+            giveUp(resume == null ? ErrorAnswers.bodyTimeout() : tooManyBytes());
         }
 
         private void slow() {

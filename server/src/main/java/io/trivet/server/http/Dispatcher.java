@@ -40,11 +40,14 @@ import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +77,7 @@ final class Dispatcher implements HttpHandler {
     private final OriginPolicy origins;
     private final RateLimit rate;
     private final ClientConnections connections;
+    private final OpenRequests open;
     private final BodyReader bodies;
     private final Responder responder;
     private final @Nullable RequestAudit audit;
@@ -91,6 +95,7 @@ final class Dispatcher implements HttpHandler {
             NodeConfig config,
             Authenticator authenticator,
             ClientConnections connections,
+            OpenRequests open,
             BodyReader bodies,
             Responder responder,
             @Nullable RequestAudit audit,
@@ -103,6 +108,7 @@ final class Dispatcher implements HttpHandler {
         this.origins = new OriginPolicy(config.http().allowedOrigins());
         this.rate = new RateLimit(scheduler, limits.rate());
         this.connections = connections;
+        this.open = open;
         this.bodies = bodies;
         this.responder = responder;
         this.audit = audit;
@@ -149,6 +155,7 @@ final class Dispatcher implements HttpHandler {
             return;
         }
         inFlight.incrementAndGet();
+        open.begins();
         ClientConnection.requestBegins(exchange);
         long begun = scheduler.nanoTime();
         load.begins(exchange, begun);
@@ -170,6 +177,9 @@ final class Dispatcher implements HttpHandler {
             etcdCalls.begins(exchange, path);
             countForRate(exchange, path, false);
             route = route(exchange, method, path);
+            if (!Routes.isForMonitoring(path)) {
+                open.admit();
+            }
             if (audit != null) {
                 audit.admit(exchange, path, route.write());
             }
@@ -326,8 +336,9 @@ final class Dispatcher implements HttpHandler {
         Response sent = path.equals(Routes.WATCH) ? WatchHandler.forBrowser(exchange, response) : response;
         ErrorFormat errors = errors(exchange, path);
         load.answering(exchange, sent);
+        Response reserved = responder.reserve(exchange, sent, write, errors);
         if (audit == null) {
-            responder.send(exchange, sent, write, errors);
+            responder.send(exchange, reserved);
         } else {
             audit.answer(
                     exchange,
@@ -336,7 +347,7 @@ final class Dispatcher implements HttpHandler {
                     sent,
                     status(exchange, sent.status()),
                     errors,
-                    responder.countUntilSent(sent, answer -> responder.send(exchange, answer, write, errors)));
+                    answer -> responder.send(exchange, answer.equals(sent) ? reserved : answer));
         }
     }
 
@@ -375,6 +386,7 @@ final class Dispatcher implements HttpHandler {
     private void ended(HttpServerExchange exchange, String route, String method, long nanos) {
         ClientConnection.requestEnds(exchange);
         inFlight.decrementAndGet();
+        open.ends();
         int status = status(exchange, exchange.getStatusCode());
         metrics.answered(route, method, status, nanos);
         if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {
@@ -390,15 +402,22 @@ final class Dispatcher implements HttpHandler {
      * returned.
      *
      * <p>After a refusal because of the token, the endpoint is called a second time if {@link #reconsider} allows the request. So an endpoint that
-     * fails with such a refusal must have changed nothing, and must have sent nothing.
+     * fails with such a refusal must have changed nothing, and must have sent nothing. A read is also repeated if its response finds no memory.
      */
     private void handle(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
+        Supplier<CompletableFuture<Response>> attempt = () -> call(exchange, route, path, caller, body)
+                .exceptionallyCompose(failure -> reconsider(exchange, route, path, failure)
+                        .thenComposeAsync(now -> call(exchange, route, path, now, body), exchange.getIoThread()));
         exchange.dispatch(
                 SameThreadExecutor.INSTANCE,
-                () -> call(exchange, route, path, caller, body)
-                        .exceptionallyCompose(failure -> reconsider(exchange, route, path, failure)
-                                .thenComposeAsync(
-                                        now -> call(exchange, route, path, now, body), exchange.getIoThread()))
+                () -> attempt.get()
+                        .thenCompose(response -> route.write() && !Request.onlyReads(exchange)
+                                ? CompletableFuture.completedFuture(response)
+                                : responder.reserveForRead(
+                                        exchange,
+                                        response,
+                                        attempt,
+                                        () -> memoryTimeout(exchange, route, path, caller)))
                         .whenComplete((response, failure) -> send(
                                 exchange,
                                 failure == null ? response : refusal(exchange, failure, route.write()),
@@ -412,9 +431,7 @@ final class Dispatcher implements HttpHandler {
                 throw ErrorAnswers.emptyKey(
                         "there is no key behind " + path + "; a list is at /v1/kv?prefix=…, without the last slash");
             }
-            Parameters parameters = Parameters.parse(exchange.getQueryString(), route.parameters());
-            byte[] key = PercentEncoding.decodePath(route.rawKey(path));
-            Request request = new Request(exchange, parameters, key, body, limits, caller, connections::watch, null);
+            Request request = request(exchange, route, path, caller, body);
             route.check(request);
             return route.endpoint()
                     .handle(request)
@@ -422,6 +439,23 @@ final class Dispatcher implements HttpHandler {
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private Request request(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
+        Parameters parameters = Parameters.parse(exchange.getQueryString(), route.parameters());
+        byte[] key = PercentEncoding.decodePath(route.rawKey(path));
+        BiConsumer<HttpServerExchange, Runnable> waits = (waiting, departed) -> {
+            open.admitWaiting(waiting, body.length);
+            connections.watch(waiting, departed);
+        };
+        return new Request(exchange, parameters, key, body, limits, caller, waits, null);
+    }
+
+    /** How long a read waits for the memory of its response. etcd's clients do not repeat a refused call, and cancel by their own deadlines. */
+    private Duration memoryTimeout(HttpServerExchange exchange, Route route, String path, Authorization caller) {
+        return EtcdApi.has(path)
+                ? limits.maxTimeout()
+                : request(exchange, route, path, caller, NO_BODY).timeout();
     }
 
     private Route route(HttpServerExchange exchange, String method, String path) {

@@ -2,6 +2,7 @@ package io.trivet.server.http;
 
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
@@ -63,6 +64,7 @@ public final class HttpServer {
     private final RequestLoad load;
 
     private final NodeConfig config;
+    private final MemoryBudget memory;
     private final MetricsHandler scrape;
     private final ProbeServer probeServer;
     private volatile Probes probes;
@@ -79,6 +81,7 @@ public final class HttpServer {
     public HttpServer(
             Scheduler scheduler,
             NodeConfig config,
+            MemoryBudget memory,
             IoThreads threads,
             @Nullable TlsConnections tls,
             @Nullable AuditLog audit,
@@ -86,17 +89,17 @@ public final class HttpServer {
             Executor scrapes) {
         this.scheduler = scheduler;
         this.config = config;
+        this.memory = memory;
         NodeConfig.Http http = config.http();
-        long bytes = config.limits().maxInflightBytes();
+        long bytes = memory.transferBytes();
         scrape = new MetricsHandler(metrics, scrapes);
         authenticator = new Authenticator(scheduler, config.auth());
         HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
-        ResponseMemory unread = new ResponseMemory(
-                scheduler, ResponseMemory.limit(bytes, Runtime.getRuntime().maxMemory()));
+        ResponseMemory unread = new ResponseMemory(scheduler, bytes);
         metrics.gauge(
                 "trivet.http.unread.bytes", "Responses that clients have not read yet", unread, ResponseMemory::used);
         answers = new AnswerLimits(scheduler, unread, http.idleTimeout());
-        connections = new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES, unread::isFull);
+        connections = new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES, memory, answers::isClogged);
         lasting = new LastingAnswers(connections);
         load = new RequestLoad(scheduler, config);
         bodies = new BodyLimits(new TransferMemory(scheduler, bytes), http.requestBodyTimeout());
@@ -105,7 +108,8 @@ public final class HttpServer {
                 config,
                 authenticator,
                 connections,
-                new BodyReader(bodies),
+                new OpenRequests(memory),
+                new BodyReader(bodies, memory.openRequests()),
                 new Responder(answers, lasting),
                 audit == null ? null : new RequestAudit(scheduler, audit, Routes::isOfData),
                 metrics,
@@ -171,9 +175,9 @@ public final class HttpServer {
         return probes.ready();
     }
 
-    /** As {@link ResponseMemory#hasRoom}. */
+    /** As {@link ResponseMemory#hasRoomForWrite}. */
     public boolean hasRoom(long bytes) {
-        return answers.unread().hasRoom(bytes);
+        return answers.unread().hasRoomForWrite(bytes);
     }
 
     public RequestLoad load() {
@@ -185,7 +189,7 @@ public final class HttpServer {
         authenticator.use(services.tokens());
         List<Route> routes =
                 new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, answers, config));
-        EtcdMethods etcd = new EtcdMethods(answers, bodies, dispatcher.etcdCalls());
+        EtcdMethods etcd = new EtcdMethods(answers, bodies, memory, dispatcher.etcdCalls());
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
         serve(routes);

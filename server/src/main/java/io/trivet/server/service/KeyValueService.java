@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
@@ -17,7 +18,6 @@ import io.trivet.statemachine.Read;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.disk.ReadBudget;
@@ -51,6 +51,7 @@ public final class KeyValueService {
     private final Store store;
     private final Executor workers;
     private final Semaphore reads;
+    private final MemoryBudget memory;
     private final LargeReads large;
     private final ReturningWrites returning;
     private final DiskLatency diskLatency = new DiskLatency();
@@ -64,7 +65,7 @@ public final class KeyValueService {
      * Serves a store.
      *
      * @param maxReads how many reads may be in progress; more are refused as overloaded
-     * @param hasRoom whether a response of so many bytes would get memory now
+     * @param hasRoom whether a write's response of so many bytes would get memory now
      * @param fatal called when the store cannot be read
      */
     public KeyValueService(
@@ -73,6 +74,7 @@ public final class KeyValueService {
             Store store,
             Executor workers,
             int maxReads,
+            MemoryBudget memory,
             LongPredicate hasRoom,
             FatalErrorHandler fatal,
             Metrics metrics) {
@@ -81,8 +83,9 @@ public final class KeyValueService {
         this.store = store;
         this.workers = workers;
         this.reads = new Semaphore(maxReads);
-        this.large = new LargeReads(scheduler, hasRoom);
-        this.returning = new ReturningWrites(this::readNow, workers, hasRoom);
+        this.memory = memory;
+        this.large = new LargeReads(scheduler, memory.resultBytes() / 2);
+        this.returning = new ReturningWrites(scheduler, this::readNow, workers, memory.resultBytes() / 2, hasRoom);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }
@@ -95,14 +98,13 @@ public final class KeyValueService {
      */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
         Deadline deadline = Deadline.after(timeout, scheduler);
-        if (!(write.command() instanceof Command.Transaction transaction
-                && transaction.operations().anyMatch(Operation::returnsRecords))) {
+        if (!ReturningWrites.returnsRecords(write.command())) {
             return counted(propose(write, deadline, thread));
         } else if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         return counted(returning
-                .admit(transaction, deadline, thread, () -> propose(write, deadline, thread))
+                .admit(write.command(), deadline, thread, () -> propose(write, deadline, thread))
                 .whenComplete((outcome, failure) -> reads.release()));
     }
 
@@ -225,6 +227,11 @@ public final class KeyValueService {
 
     private static FailureException tooMany() {
         return FailureException.unavailable(Cause.OVERLOADED, "too many reads are under way on this node");
+    }
+
+    /** The node's budget, for the services that build on this one. */
+    public MemoryBudget memory() {
+        return memory;
     }
 
     /** The cluster's time, by which records and leases end. */

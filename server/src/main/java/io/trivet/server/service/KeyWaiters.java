@@ -68,6 +68,11 @@ final class KeyWaiters implements ChangeListener {
     }
 
     @Override
+    public boolean needsPrevious(long bytes) {
+        return false;
+    }
+
+    @Override
     public void replaced() {
         wake(waiting.keySet());
     }

@@ -38,6 +38,7 @@ public final class ListService implements AutoCloseable {
     private final KeyValueService keys;
     private final Store store;
     private final PageCounts pageCounts = new PageCounts();
+    private final Sorts sorts;
     private final Executor pages;
     private final Executor parts;
 
@@ -54,6 +55,7 @@ public final class ListService implements AutoCloseable {
         this.scheduler = scheduler;
         this.keys = keys;
         this.store = store;
+        this.sorts = new Sorts(keys.memory().sorts());
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
         this.parts = scheduler.pool("trivet-parts", partThreads);
         this.locks = scheduler.pool("trivet-lock-lists", 1);
@@ -111,9 +113,9 @@ public final class ListService implements AutoCloseable {
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
         return read(range, filter, options, thread, reader -> {
             try (reader) {
-                RangeReader.Part all = reader.next(RangeReader.MAX_SORTED_BYTES);
+                RangeReader.Part all = reader.next(keys.memory().resultBytes());
                 if (!all.isLast()) {
-                    throw RangeReader.tooLarge(RangeReader.MAX_SORTED_BYTES);
+                    throw RangeReader.tooLarge(keys.memory().resultBytes());
                 }
                 return new Selected(reader.newest(), all.records());
             }
@@ -138,6 +140,10 @@ public final class ListService implements AutoCloseable {
                 throw e;
             }
         });
+    }
+
+    Sorts sorts() {
+        return sorts;
     }
 
     Deadline deadline(Duration timeout) {

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * part. Its methods wait for the disk, and are for one thread at a time.
  */
 public final class RangeReader implements AutoCloseable {
-    /** What is not in the order of the keys is sorted in memory. */
-    static final long MAX_SORTED_BYTES = Runtime.getRuntime().maxMemory() / 8;
-
     private static final long PAGE_BYTES = 1 << 20;
 
     private final ListService lists;
@@ -40,6 +37,11 @@ public final class RangeReader implements AutoCloseable {
     private boolean skipsLongValues;
     private FilteredRecords filtered;
     private @Nullable KeyRange rest;
+
+    /** The order of a range that is not sorted by the key; null before its first part, and after {@link #close}. */
+    private Sorts.@Nullable Sorted sorted;
+
+    private boolean sortedHasMore;
 
     /** How many records were read. */
     private long read;
@@ -118,12 +120,15 @@ public final class RangeReader implements AutoCloseable {
      * @throws FailureException when the revision cannot be read, or too much would have to be sorted
      */
     public Part next(long bytes) {
+        if (filtered.isSorted()) {
+            return nextSorted(bytes);
+        }
         boolean hasReadNothing = newest == 0;
         if (hasReadNothing && revision > 0 && filter.isPage()) {
             known = countByEarlierPage();
         }
         boolean isFirst = read == 0;
-        while (!hasEnded() && (filtered.isSorted() || filtered.isFull() || filtered.bytes() < bytes)) {
+        while (!hasEnded() && (filtered.isFull() || filtered.bytes() < bytes)) {
             readPage(Math.min(bytes, PAGE_BYTES));
         }
         long size = filtered.bytes();
@@ -134,6 +139,24 @@ public final class RangeReader implements AutoCloseable {
             counts.put(range.from(Arrays.copyOf(last, last.length + 1)), revision, count() - read);
         }
         return new Part(items, size, isFirst, new Position(filtered, rest, read, hasEnded()));
+    }
+
+    private Part nextSorted(long bytes) {
+        if (sorted == null) {
+            sorted = lists.sorts().sort(range, filter, revision, this::page);
+            known = sorted.count();
+            sortedHasMore = sorted.hasMore();
+        }
+        List<byte[]> keys = sorted.keys();
+        boolean isFirst = read == 0;
+        FilteredRecords part =
+                new FilteredRecords(filter.keysOnly() ? RangeFilter.ALL.withKeysOnly() : RangeFilter.ALL);
+        for (; read < keys.size() && part.bytes() < bytes; read++) {
+            part.add(page(part.request(KeyRange.ofKey(keys.get((int) read)), revision)));
+        }
+        rest = read < keys.size() ? range : null;
+        long size = part.bytes();
+        return new Part(part.take(), size, isFirst, new Position(filtered, rest, read, hasEnded()));
     }
 
     /** Null if this node has answered no earlier page of the list. */
@@ -152,15 +175,16 @@ public final class RangeReader implements AutoCloseable {
         if (from == null) {
             return;
         }
-        ListRequest request = filtered.request(from, revision).withMaxBytes(bytes);
-        ListResult.Page page = lists.page(skipsLongValues ? view::outline : view::list, request, deadline);
+        ListResult.Page page = page(filtered.request(from, revision).withMaxBytes(bytes));
         filtered.add(page);
-        if (filtered.isSorted() && filtered.bytes() > MAX_SORTED_BYTES) {
-            throw tooLarge(MAX_SORTED_BYTES);
-        }
+        rest = page.rest();
+    }
+
+    private ListResult.Page page(ListRequest request) {
+        ListResult.Page page = lists.page(skipsLongValues ? view::outline : view::list, request, deadline);
         newest = newest == 0 ? page.newest() : newest;
         revision = page.revision();
-        rest = page.rest();
+        return page;
     }
 
     static FailureException tooLarge(long limit) {
@@ -202,7 +226,7 @@ public final class RangeReader implements AutoCloseable {
 
     /**
      * Until {@link #goTo}, parts may have records that are {@link ListResult.Unread}; they end where they would otherwise. Call it after
-     * the first part, which is all of a sorted range.
+     * the first part, for which a range is sorted.
      */
     public void skipLongValues() {
         skipsLongValues = true;
@@ -240,11 +264,15 @@ public final class RangeReader implements AutoCloseable {
 
     /** Whether the limit has left out some that are wanted; known after the last part. */
     public boolean hasMore() {
-        return filtered.hasMore();
+        return sortedHasMore || filtered.hasMore();
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         view.close();
+        if (sorted != null) {
+            lists.sorts().giveBack(sorted);
+            sorted = null;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
@@ -9,6 +10,7 @@ import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.outcome.Outcome;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -21,7 +23,7 @@ import java.util.function.Supplier;
 /**
  * Admits the writes whose results have records. Such a write cannot be refused once it is applied, so its response needs room before it is proposed.
  * A few at a time go ahead unexamined. Any other first reads what it would return: a small one then goes ahead too, and a large one waits until it
- * is among the few. All failures here mean that the write was not proposed. Thread-safe; no method blocks.
+ * is among the few, and there is room. All failures here mean that the write was not proposed. Thread-safe; no method blocks.
  */
 final class ReturningWrites {
     private static final long SMALL_BYTES = 16 << 10;
@@ -29,9 +31,15 @@ final class ReturningWrites {
     /** With less room than this for responses, every write is examined. */
     private static final long AMPLE_BYTES = 8 << 20;
 
+    /** What a result is expected to have at most: a record of the largest default size. */
+    private static final long RESULT_BYTES = 2 << 20;
+
+    private static final Duration RETRY = Duration.ofMillis(20);
+
+    private final Scheduler scheduler;
+
     /** How many writes may be under way whose results are unknown or large. */
-    private static final long TURNS =
-            Math.max(4, Math.min(32, Runtime.getRuntime().maxMemory() >> 26));
+    private final long maxTurns;
 
     private final Function<Command.Transaction, Outcome> store;
     private final Executor workers;
@@ -41,20 +49,32 @@ final class ReturningWrites {
 
     /**
      * @param store does a transaction that only reads, on a worker
+     * @param bytes the memory for results
      * @param hasRoom whether a response of so many bytes would get memory now
      */
-    ReturningWrites(Function<Command.Transaction, Outcome> store, Executor workers, LongPredicate hasRoom) {
+    ReturningWrites(
+            Scheduler scheduler,
+            Function<Command.Transaction, Outcome> store,
+            Executor workers,
+            long bytes,
+            LongPredicate hasRoom) {
+        this.scheduler = scheduler;
+        this.maxTurns = Math.max(2, Math.min(32, bytes / RESULT_BYTES));
         this.store = store;
         this.workers = workers;
         this.hasRoom = hasRoom;
     }
 
+    /** A request for a lock returns the holder's record, unless it waits. */
+    static boolean returnsRecords(Command command) {
+        return (command instanceof Command.Lock lock && !lock.waits())
+                || (command instanceof Command.Transaction transaction
+                        && transaction.operations().anyMatch(Operation::returnsRecords));
+    }
+
     /** @param propose is called at most once, and its future completes when the result becomes a response */
     CompletableFuture<Outcome> admit(
-            Command.Transaction write,
-            Deadline deadline,
-            Executor thread,
-            Supplier<CompletableFuture<Outcome>> propose) {
+            Command write, Deadline deadline, Executor thread, Supplier<CompletableFuture<Outcome>> propose) {
         if (hasRoom.test(AMPLE_BYTES) && tryTakeTurn()) {
             return inTurn(propose);
         }
@@ -65,19 +85,25 @@ final class ReturningWrites {
     }
 
     /** How many bytes the records of the result would have now, at least; 0 if they are few. */
-    private long leastBytes(Command.Transaction write) {
-        List<Operation> reads = write.operations()
-                .filter(operation -> operation.returnsRecords() && !(operation instanceof Operation.Nested))
-                .map(ReturningWrites::asRead)
-                .toList();
+    private long leastBytes(Command write) {
         try {
-            Outcome outcome = ReadBudget.within(
-                    SMALL_BYTES,
-                    () -> store.apply(new Command.Transaction(List.of(), reads, List.of(), write.answer())));
+            Outcome outcome = ReadBudget.within(SMALL_BYTES, () -> store.apply(reads(write)));
             return outcome instanceof Outcome.Transacted ? 0 : SMALL_BYTES;
         } catch (ReadBudget.ExceededException large) {
             return large.bytes();
         }
+    }
+
+    private static Command.Transaction reads(Command command) {
+        if (command instanceof Command.Lock lock) {
+            return new Command.Transaction(List.of(), List.of(new Operation.Get(lock.key())), List.of());
+        }
+        Command.Transaction write = (Command.Transaction) command;
+        List<Operation> reads = write.operations()
+                .filter(operation -> operation.returnsRecords() && !(operation instanceof Operation.Nested))
+                .map(ReturningWrites::asRead)
+                .toList();
+        return new Command.Transaction(List.of(), reads, List.of(), write.answer());
     }
 
     private static Operation asRead(Operation operation) {
@@ -93,16 +119,28 @@ final class ReturningWrites {
 
     private CompletableFuture<Outcome> whenThereIsRoom(
             long bytes, Deadline deadline, Executor thread, Supplier<CompletableFuture<Outcome>> propose) {
+        // A write that is proposed just before its deadline would have an unknown outcome.
+        Deadline latest = Deadline.after(Duration.ofMillis(deadline.remainingMillis() * 3 / 4), scheduler);
         CompletableFuture<Void> turn = awaitTurn();
-        var timeout = deadline.then(() -> turn.completeExceptionally(late()));
+        var timeout = latest.then(() -> turn.completeExceptionally(late()));
         return turn.thenComposeAsync(
                 ours -> {
                     timeout.cancel();
-                    return inTurn(() -> hasRoom.test(bytes * turns())
-                            ? propose.get()
-                            : CompletableFuture.failedFuture(LargeReads.noRoom()));
+                    return inTurn(() -> proposeWithRoom(bytes, latest, thread, propose));
                 },
                 task -> Threads.execute(thread, task));
+    }
+
+    private CompletableFuture<Outcome> proposeWithRoom(
+            long bytes, Deadline deadline, Executor thread, Supplier<CompletableFuture<Outcome>> propose) {
+        if (deadline.hasPassed()) {
+            throw FailureException.unavailable(Cause.OVERLOADED, FailureException.UNREAD_RESPONSES);
+        } else if (hasRoom.test(bytes * turns())) {
+            return propose.get();
+        }
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        Deadline.after(RETRY, scheduler).then(() -> Threads.execute(thread, () -> pause.complete(null)));
+        return pause.thenCompose(over -> proposeWithRoom(bytes, deadline, thread, propose));
     }
 
     private CompletableFuture<Outcome> inTurn(Supplier<CompletableFuture<Outcome>> propose) {
@@ -117,7 +155,7 @@ final class ReturningWrites {
     }
 
     private synchronized boolean tryTakeTurn() {
-        if (turns >= TURNS) {
+        if (turns >= maxTurns) {
             return false;
         }
         turns++;

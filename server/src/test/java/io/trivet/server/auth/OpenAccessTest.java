@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.AppliedLog;
@@ -54,6 +55,7 @@ class OpenAccessTest {
                 store,
                 Runnable::run,
                 10,
+                MemoryBudget.ofHeap(512 << 20),
                 bytes -> true,
                 (message, cause) -> {},
                 new Metrics());

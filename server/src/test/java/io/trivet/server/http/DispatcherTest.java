@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.message.Request;
@@ -27,8 +28,15 @@ class DispatcherTest {
         String address = "127.0.0.1:" + port;
         NodeConfig config = ConfigLoader.load(null, List.of("http.listen=" + address, "members[0].http=" + address));
         try (IoThreads threads = IoThreads.start("test-clients", 1)) {
-            HttpServer server =
-                    new HttpServer(SystemScheduler.INSTANCE, config, threads, null, null, new Metrics(), Runnable::run);
+            HttpServer server = new HttpServer(
+                    SystemScheduler.INSTANCE,
+                    config,
+                    MemoryBudget.of(config),
+                    threads,
+                    null,
+                    null,
+                    new Metrics(),
+                    Runnable::run);
             server.serve(List.of(Route.read("/counted", Rule.OPEN, DispatcherTest::answer)));
             try (Socket client = new Socket("127.0.0.1", port)) {
                 client.setSoTimeout(30_000);

@@ -2,6 +2,7 @@ package io.trivet.server.http;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
@@ -30,6 +31,7 @@ public final class ServedCalls {
                 null,
                 Runnable::run,
                 1,
+                MemoryBudget.ofHeap(512 << 20),
                 bytes -> true,
                 (message, cause) -> {},
                 new Metrics());

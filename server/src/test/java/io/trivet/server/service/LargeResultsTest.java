@@ -2,7 +2,10 @@ package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,23 +13,30 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.Operation;
-import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.StoreOptions;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,7 +59,7 @@ class LargeResultsTest {
     private Store store;
     private AppliedLog log;
     private KeyValueService keys;
-    private ListService lists;
+
     private boolean hasRoom = true;
 
     @BeforeEach
@@ -66,8 +76,15 @@ class LargeResultsTest {
                 new Command.Put(LARGE, new byte[1_400_000], "", Condition.ALWAYS),
                 new Command.Put(SMALL, new byte[2_000], "", Condition.ALWAYS)));
         keys = new KeyValueService(
-                scheduler, log, store, Runnable::run, 10_000, bytes -> hasRoom, (message, cause) -> {}, new Metrics());
-        lists = new ListService(scheduler, keys, store, 1);
+                scheduler,
+                log,
+                store,
+                Runnable::run,
+                10_000,
+                MemoryBudget.ofHeap(512 << 20),
+                bytes -> hasRoom,
+                (message, cause) -> {},
+                new Metrics());
     }
 
     @AfterEach
@@ -77,34 +94,61 @@ class LargeResultsTest {
 
     @Test
     void when_aReadIsLarge_then_itLeavesTheThreadsOfSmallOnes() {
-        CompletableFuture<Boolean> room = new CompletableFuture<>();
+
         keys = new KeyValueService(
                 SystemScheduler.INSTANCE,
                 log,
                 store,
                 Runnable::run,
                 100,
-                bytes -> room.join(), // holds up the threads of large reads
+                MemoryBudget.ofHeap(512 << 20),
+                bytes -> true,
                 (message, cause) -> {},
                 new Metrics());
-        List<CompletableFuture<?>> large = reads(LARGE);
-        assertTrue(reads(SMALL).stream().allMatch(CompletableFuture::isDone));
-        assertTrue(large.stream().noneMatch(CompletableFuture::isDone));
+        Thread own = Thread.currentThread();
 
-        room.complete(true);
-        large.forEach(read -> assertNotNull(read.join()));
+        CompletableFuture<Thread> large = keys.whenFresh(
+                FRESH, Runnable::run, Runnable::run, LargeReads.SMALL_BYTES, () -> threadThatReads(LARGE));
+
+        assertNotEquals(own, large.join());
+        assertTrue(reads(SMALL).stream().allMatch(CompletableFuture::isDone));
+        reads(LARGE).forEach(read -> assertNotNull(read.join()));
+    }
+
+    /** As when the record has grown after their nodes looked at it. */
+    @Test
+    void when_manyWritesOfOneEntryReturnARecord_then_theyShareItsValue_andAreNotEncodedWithoutLimit() {
+        Write lock = new Write(
+                new Command.Lock(LARGE, new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s"), false));
+        byte[] entry = ProposalCodec.encode(new Proposal(0, Collections.nCopies(20, lock)));
+
+        List<Outcome> held = store.apply(List.of(new Entry(store.appliedIndex() + 1, 1, ByteBuffer.wrap(entry))))
+                .get(0);
+
+        assertSame(
+                ((Outcome.LockHeld) held.get(0)).record().value(),
+                ((Outcome.LockHeld) held.get(19)).record().value());
+        assertNull(OutcomeCodec.encode(held, 1 << 20));
+        assertNotNull(OutcomeCodec.encode(List.of(held.get(0), new Outcome.LockQueued(1)), 1 << 20));
+    }
+
+    private Thread threadThatReads(byte[] key) {
+        store.read(key);
+        return Thread.currentThread();
     }
 
     @Test
-    void when_thereIsNoRoom_then_onlyLargeReadsAreRefused() {
+    void when_thereIsRoomAgain_then_aRequestForALargeLockIsProposed() {
         hasRoom = false;
-        List<CompletableFuture<?>> large = new ArrayList<>(reads(LARGE));
-        large.add(select(LARGE));
-        List<CompletableFuture<?>> small = new ArrayList<>(reads(SMALL));
-        small.add(select(SMALL));
+        LockRequest request = new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s");
+        CompletableFuture<Outcome> lock =
+                keys.write(new Write(new Command.Lock(LARGE, request, false)), TIMEOUT, Runnable::run);
+        assertEquals(List.of(), log.proposed);
 
-        large.forEach(LargeResultsTest::assertRefused);
-        small.forEach(read -> assertNotNull(read.getNow(null)));
+        hasRoom = true;
+        scheduler.advance(Duration.ofSeconds(1));
+
+        assertInstanceOf(Outcome.LockHeld.class, lock.getNow(null));
     }
 
     @Test
@@ -129,7 +173,6 @@ class LargeResultsTest {
         hasRoom = false;
 
         assertRefused(write(list));
-        assertRefused(keys.read(new Command.Transaction(List.of(), List.of(list), List.of()), TIMEOUT, Runnable::run));
         assertEquals(List.of(), log.proposed);
     }
 
@@ -147,7 +190,7 @@ class LargeResultsTest {
                 Outcome.Transacted.class, write(new Operation.Get(SMALL)).getNow(null));
 
         scheduler.advance(TIMEOUT);
-        large.subList(proposed, large.size()).forEach(LargeResultsTest::assertRefused);
+        large.subList(proposed, large.size()).forEach(this::assertRefused);
         assertEquals(proposed + 1, log.proposed.size());
     }
 
@@ -160,17 +203,14 @@ class LargeResultsTest {
                 keys.read(get, TIMEOUT, Runnable::run));
     }
 
-    private CompletableFuture<?> select(byte[] key) {
-        return lists.select(KeyRange.ofKey(key), RangeFilter.ALL, FRESH, Runnable::run);
-    }
-
     private CompletableFuture<Outcome> write(Operation returning) {
         Command transaction =
                 new Command.Transaction(List.of(), List.of(new Operation.Delete(OTHER, false), returning), List.of());
         return keys.write(new Write(transaction), TIMEOUT, Runnable::run);
     }
 
-    private static void assertRefused(CompletableFuture<?> operation) {
+    private void assertRefused(CompletableFuture<?> operation) {
+        scheduler.advance(TIMEOUT);
         Throwable failure = Threads.unwrap(assertThrows(RuntimeException.class, () -> operation.getNow(null)));
         assertEquals(Failure.Cause.OVERLOADED, Failure.causeOf(assertInstanceOf(FailureException.class, failure)));
     }

@@ -3,6 +3,7 @@ package io.trivet.server.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -37,6 +38,7 @@ class LockServiceTest {
                     store,
                     Runnable::run,
                     1,
+                    MemoryBudget.ofHeap(512 << 20),
                     bytes -> true,
                     (message, cause) -> {},
                     metrics);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
@@ -84,6 +85,7 @@ class OwnWritesTest {
                     store,
                     Runnable::run,
                     10,
+                    MemoryBudget.ofHeap(512 << 20),
                     bytes -> true,
                     (message, cause) -> {},
                     new Metrics());

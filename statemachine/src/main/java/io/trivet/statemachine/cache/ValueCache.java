@@ -36,9 +36,6 @@ public final class ValueCache {
     /** Half of the shortest value. */
     private static final int BYTES_A_SLOT = 512;
 
-    /** The index is in the heap, and takes this part of it at most. A ring that would need more holds fewer short values. */
-    private static final int PART_OF_HEAP = 16;
-
     private final int chunkBytes;
     private final long capacity;
     private final int slotCount;
@@ -58,17 +55,12 @@ public final class ValueCache {
     /** How much of the ring is used: less than all once the JVM has refused memory. Guarded by {@link #writing}. */
     private long usable;
 
-    /** @param bytes how much direct memory it may take; with 0 it holds nothing */
+    /** @param bytes how much direct memory it may take, and a 64th of that in the heap; with 0 it holds nothing */
     public ValueCache(long bytes) {
-        this(bytes, Runtime.getRuntime().maxMemory());
-    }
-
-    ValueCache(long bytes, long heapBytes) {
         chunkBytes = (int) Math.max(HEADER_BYTES, Math.min(MAX_CHUNK_BYTES, bytes - bytes % HEADER_BYTES));
         chunks = new ByteBuffer[Math.toIntExact(bytes / chunkBytes)];
         capacity = (long) chunks.length * chunkBytes;
-        long wanted = Math.min(capacity / BYTES_A_SLOT, heapBytes / PART_OF_HEAP / Long.BYTES);
-        slotCount = WAYS * Math.toIntExact(1 + wanted / WAYS);
+        slotCount = WAYS * Math.toIntExact(1 + capacity / BYTES_A_SLOT / WAYS);
         usable = capacity;
         end = capacity;
         current = new Generation(capacity);

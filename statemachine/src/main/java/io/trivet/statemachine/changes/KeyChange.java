@@ -6,6 +6,8 @@ import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
 import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.RecordFields;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
         return new KeyChange(revision, ordinal, new Change(Kind.PUT, key, null), RecordCodec.encode(record));
     }
 
-    /** The same with the values that are stored apart. Only such changes leave the store. */
+    /** The same with the values that are stored apart.  */
     public KeyChange whole(LongValues values) {
         return new KeyChange(revision, ordinal, values.whole(change), values.whole(row));
     }
@@ -38,6 +40,17 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
     /** Decodes the record that it wrote; null when the key has none any more. */
     public @Nullable KeyRecord record() {
         return row == null ? null : RecordCodec.decode(row);
+    }
+
+    /** As {@link #record}, without a copy of the value. */
+    public @Nullable RecordFields fields() {
+        return row == null ? null : RecordCodec.fields(row);
+    }
+
+    /** As {@link #previous}, without a copy of the value. */
+    public @Nullable RecordFields previousFields() {
+        byte[] previous = change.previous();
+        return previous == null ? null : RecordCodec.fields(previous);
     }
 
     /** Whether the key had a record before. */
@@ -61,5 +74,14 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
     /** How many bytes its key and its records have. */
     public int bytes() {
         return change.key().length + RecordCodec.wholeBytes(change.previous()) + RecordCodec.wholeBytes(row);
+    }
+
+    /** The sum of their {@link #bytes()}. */
+    public static long totalBytes(List<KeyChange> changes) {
+        long bytes = 0;
+        for (KeyChange change : changes) {
+            bytes += change.bytes();
+        }
+        return bytes;
     }
 }

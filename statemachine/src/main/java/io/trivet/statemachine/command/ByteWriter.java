@@ -84,6 +84,11 @@ public final class ByteWriter {
         return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** How many bytes were written. */
+    public int size() {
+        return data.position();
+    }
+
     public byte[] toBytes() {
         return data.hasRemaining() ? Arrays.copyOf(data.array(), data.position()) : data.array();
     }

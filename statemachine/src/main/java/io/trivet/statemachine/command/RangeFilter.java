@@ -28,6 +28,20 @@ public record RangeFilter(
     /** Every record, in the order of the keys. */
     public static final RangeFilter ALL = new RangeFilter(0, Order.NONE, Target.KEY, 0, 0, 0, 0, false, false);
 
+    /** The same records without their values. */
+    public RangeFilter withKeysOnly() {
+        return new RangeFilter(
+                limit,
+                order,
+                target,
+                minModRevision,
+                maxModRevision,
+                minCreateRevision,
+                maxCreateRevision,
+                true,
+                countOnly);
+    }
+
     /** On the wire by their order, which is etcd's. */
     public enum Order {
         NONE,

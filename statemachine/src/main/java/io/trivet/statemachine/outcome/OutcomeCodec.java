@@ -8,6 +8,8 @@ import io.trivet.statemachine.storage.RecordCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of outcomes on their way between nodes: a format version, and of each the kind and the fields. Golden-bytes
@@ -19,6 +21,7 @@ public final class OutcomeCodec {
 
     private static final String WHAT = "outcome";
     private static final int EXPECTED_BYTES = 17;
+    private static final int SHORT_BYTES = 32 << 10;
 
     private static final int WRITTEN = 1;
     private static final int DELETED = 2;
@@ -51,8 +54,19 @@ public final class OutcomeCodec {
      * @return the bytes, which belong to the caller
      */
     public static byte[] encode(List<Outcome> outcomes) {
+        return Objects.requireNonNull(encode(outcomes, Long.MAX_VALUE));
+    }
+
+    /** The same, but null if a long outcome follows others that have more than so many bytes. */
+    public static byte @Nullable [] encode(List<Outcome> outcomes, long maxBytes) {
         ByteWriter out = new ByteWriter(1 + EXPECTED_BYTES * outcomes.size()).unsignedByte(VERSION);
-        outcomes.forEach(outcome -> encode(outcome, out));
+        for (Outcome outcome : outcomes) {
+            int before = out.size();
+            encode(outcome, out);
+            if (before > maxBytes && out.size() - before > SHORT_BYTES) {
+                return null;
+            }
+        }
         return out.toBytes();
     }
 

@@ -41,9 +41,9 @@ public final class UsageScan {
     private long historyRevision;
     private @Nullable Usage result;
 
-    /** Takes up to a tenth of the heap. */
-    public UsageScan(UsageQuery query) {
-        this(query, (int) Math.min(Runtime.getRuntime().maxMemory() / 16, MAX_SORT_BYTES), STEP_BYTES);
+    /** @param bytes how much of the heap it may take */
+    public UsageScan(UsageQuery query, long bytes) {
+        this(query, (int) Math.min(bytes / 8 * 5, MAX_SORT_BYTES), STEP_BYTES);
     }
 
     UsageScan(UsageQuery query, int sortBytes, int stepBytes) {

@@ -45,19 +45,6 @@ class ValueCacheTest {
 
     /** Direct memory may have a far higher limit than the heap. */
     @Test
-    void when_theRingIsFarLargerThanTheHeap_then_theIndexStaysSmall() {
-        int heapBytes = 64 << 10;
-        Generation cache = new ValueCache(1L << 30, heapBytes).renew();
-        for (int i = 0; i < 2_000; i++) {
-            cache.put(ref(i), value(i));
-            assertArrayEquals(value(i), cache.get(ref(i)));
-        }
-        long indexed =
-                IntStream.range(0, 2_000).filter(i -> cache.get(ref(i)) != null).count();
-        assertTrue(indexed * Long.BYTES < heapBytes / 10, indexed + " values");
-    }
-
-    @Test
     void when_aValueIsTooLong_then_itDisplacesNothing() {
         Generation cache = new ValueCache(64 << 10).renew();
         cache.put(ref(0), value(0));

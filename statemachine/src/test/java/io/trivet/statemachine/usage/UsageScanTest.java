@@ -110,7 +110,7 @@ class UsageScanTest {
         store.checkpoint(checkpoint);
         CheckpointManifest.write(checkpoint, "0.1.0", Instant.EPOCH);
         try (HeldView view = store.hold()) {
-            UsageScan scan = new UsageScan(new UsageQuery(new byte[0], List.of(KeyRange.ALL), 1, 1));
+            UsageScan scan = new UsageScan(new UsageQuery(new byte[0], List.of(KeyRange.ALL), 1, 1), 32 << 20);
             assertNull(view.usage(scan, () -> store.replaceWith(checkpoint)));
         }
     }

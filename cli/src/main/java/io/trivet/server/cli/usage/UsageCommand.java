@@ -111,7 +111,11 @@ public final class UsageCommand extends RecordCommand {
                 ProgressLine progress = new ProgressLine(err());
                 ExtractedBackup opened = ExtractedBackup.open(input.file(), input.temporary(), progress);
                 HeldView view = opened.store().hold()) {
-            return new UsageReport(Objects.requireNonNull(view.usage(new UsageScan(query), () -> {})), null, null);
+            return new UsageReport(
+                    Objects.requireNonNull(
+                            view.usage(new UsageScan(query, Runtime.getRuntime().maxMemory() / 10), () -> {})),
+                    null,
+                    null);
         }
     }
 

@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
@@ -75,12 +76,13 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
     public static JRaftNode start(
             Scheduler scheduler,
             NodeConfig config,
+            MemoryBudget memory,
             String groupId,
             List<Address> firstVoters,
             LogApplier machine,
             JRaftParts parts) {
         JRaftGlobals.prepareGroup(groupId);
-        NodeOptions options = JRaftOptions.nodeOptions(config, firstVoters, machine, parts);
+        NodeOptions options = JRaftOptions.nodeOptions(config, memory, firstVoters, machine, parts);
         RaftGroupService group =
                 new RaftGroupService(groupId, PeerIds.of(config.self().raft()), options, parts.server(), true);
         try {

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
@@ -36,7 +37,11 @@ final class JRaftOptions {
 
     /** @param firstVoters the voters while the log has none; empty when this node has to wait for the log */
     static NodeOptions nodeOptions(
-            NodeConfig config, List<Address> firstVoters, StateMachine stateMachine, JRaftParts parts) {
+            NodeConfig config,
+            MemoryBudget memory,
+            List<Address> firstVoters,
+            StateMachine stateMachine,
+            JRaftParts parts) {
         Path folder = parts.folder();
         NodeOptions options = new NodeOptions();
         options.setInitialConf(
@@ -52,11 +57,11 @@ final class JRaftOptions {
         options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
         options.setRpcInstallSnapshotTimeout((int) INSTALL_SNAPSHOT_TIMEOUT.toMillis());
         options.setServiceFactory(parts);
-        options.setRaftOptions(raftOptions(config));
+        options.setRaftOptions(raftOptions(config, memory));
         return options;
     }
 
-    private static RaftOptions raftOptions(NodeConfig config) {
+    private static RaftOptions raftOptions(NodeConfig config, MemoryBudget memory) {
         RaftOptions options = new RaftOptions() {
             // JRaft asks this before each checksum, also on threads where nothing else of ours runs.
             @Override
@@ -73,8 +78,7 @@ final class JRaftOptions {
         options.setMaxAppendBufferSize(2 * MIB);
         options.setMaxByteCountPerRpc(Snapshots.PART_BYTES);
         options.setMaxReplicatorInflightMsgs(MAX_IN_FLIGHT_MESSAGES);
-        long memory = Math.min(256L * MIB, Runtime.getRuntime().maxMemory() / 8);
-        options.setMaxLogsInMemoryBytes(memory); // sofa-jraft #840
+        options.setMaxLogsInMemoryBytes(memory.raftLogBytes()); // sofa-jraft #840
         options.setMaxElectionDelayMs(Math.max(1, electionMillis(config) / 2));
         return options;
     }

@@ -59,6 +59,10 @@ final class Batch implements Iterable<PendingWrite> {
         return writes;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     boolean isEmpty() {
         return writes == 0;
     }

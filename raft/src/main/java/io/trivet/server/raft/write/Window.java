@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the next batch may go to one leader, as Nagle's algorithm (RFC 896) does for bytes: writes wait while
  * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
- * is not committed before an earlier one anyway. A full batch does not wait.
+ * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
  *
  * <p>After an entry the leader lingers. Clients usually write again as soon as they are answered; without the pause they
  * would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as were
@@ -23,6 +23,9 @@ final class Window {
 
     /** With one, the leader would usually start an entry while its answer to the previous message is still on the way. */
     static final int MESSAGES_IN_FLIGHT = 3;
+
+    /** Limits the copies of large writes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
+    static final long BYTES_IN_FLIGHT = 4 << 20;
 
     /** If it is shorter, many writers miss the next batch. */
     private static final double LINGER = 0.6;
@@ -40,6 +43,7 @@ final class Window {
     @Nullable FailureException closedBy;
 
     private int inFlight;
+    private long bytesInFlight;
 
     /** The entry after which the leader lingers, and for how many writes. */
     private @Nullable Batch lingersAfter;
@@ -56,25 +60,33 @@ final class Window {
     boolean isOpenFor(Batch waiting) {
         boolean isFree = inFlight < (isHere ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
                 && (lingersAfter == null || waiting.size() >= expectedWrites);
-        return closedBy == null && (isFree || waiting.isFull());
+        return closedBy == null && bytesInFlight < BYTES_IN_FLIGHT && (isFree || waiting.isFull());
     }
 
-    void sent() {
+    void sent(Batch batch) {
         inFlight++;
+        bytesInFlight += batch.bytes();
         lingersAfter = null;
     }
 
     /** A batch has its outcomes. Returns whether the leader lingers now; {@link #endLinger} must then follow. */
     boolean answered(Batch batch, Batch waiting) {
         inFlight--;
+        bytesInFlight -= batch.bytes();
         expectedWrites = batch.size() + waiting.size();
         // No client writes again because of an entry such as a compaction.
-        lingersAfter = isHere && expectedWrites > 1 && batch.first().sharesEntry() ? batch : null;
+        lingersAfter = isHere
+                        && expectedWrites > 1
+                        && !waiting.isFull()
+                        && batch.first().sharesEntry()
+                ? batch
+                : null;
         return lingersAfter != null;
     }
 
-    void failed() {
+    void failed(Batch batch) {
         inFlight--;
+        bytesInFlight -= batch.bytes();
         lingersAfter = null;
     }
 

@@ -42,6 +42,8 @@ public final class WriteQueue {
     /** From when it first misses a leader, a write waits so many election timeouts: one until all notice, one to elect. */
     private static final int ELECTIONS = 2;
 
+    private static final long SHORT_BYTES = 1 << 10;
+
     private final Scheduler scheduler;
     private final TimerThread timer;
     private final WriteSender sender;
@@ -49,6 +51,7 @@ public final class WriteQueue {
     private final ClusterLevel level;
     private final QueueMetrics metrics;
     private final int maxWrites;
+    private final long maxBytes;
     private final Duration patience;
 
     private final Batch waiting = new Batch();
@@ -64,7 +67,10 @@ public final class WriteQueue {
     private boolean isRetryScheduled;
     private volatile boolean isStopping;
 
-    /** @param maxWrites how many writes may wait or be in flight; more are refused */
+    /**
+     * @param maxWrites how many writes may wait or be in flight; more are refused
+     * @param maxBytes while so many bytes wait, long writes are refused. Writes wait on after their clients have left
+     */
     public WriteQueue(
             Scheduler scheduler,
             TimerThread timer,
@@ -73,6 +79,7 @@ public final class WriteQueue {
             ClusterLevel level,
             QueueMetrics metrics,
             int maxWrites,
+            long maxBytes,
             Duration electionTimeout) {
         this.scheduler = scheduler;
         this.timer = timer;
@@ -81,6 +88,7 @@ public final class WriteQueue {
         this.level = level;
         this.metrics = metrics;
         this.maxWrites = maxWrites;
+        this.maxBytes = maxBytes;
         this.patience = electionTimeout.multipliedBy(ELECTIONS);
     }
 
@@ -129,12 +137,18 @@ public final class WriteQueue {
             return notLeading();
         } else if (isStopping) {
             return FailureException.stopping();
-        } else if (held == 0 || held + write.writes.size() <= maxWrites) {
+        } else if (held == 0 || (held + write.writes.size() <= maxWrites && hasMemoryFor(write))) {
             return null;
         }
         return window.closedBy != null
                 ? window.closedBy
                 : FailureException.unavailable(Cause.OVERLOADED, "too many writes are under way on this node");
+    }
+
+    /** Short writes are limited by their number. Forwarded ones are limited by their members' windows, until those time out. */
+    private boolean hasMemoryFor(PendingWrite write) {
+        long most = maxBytes + (write.isForwarded ? 4 * Window.BYTES_IN_FLIGHT : 0);
+        return write.bytes <= SHORT_BYTES * write.writes.size() || waiting.bytes() < most;
     }
 
     /** Has to be called when there is a new leader, which the sender may know only a moment later. */
@@ -216,7 +230,7 @@ public final class WriteQueue {
             }
         }
         if (!batch.isEmpty()) {
-            window.sent();
+            window.sent(batch);
         }
         return batch;
     }
@@ -255,7 +269,7 @@ public final class WriteQueue {
     private void failed(Batch batch, Window to, Throwable failure, Runnable next) {
         Deque<PendingWrite> ended = new ArrayDeque<>();
         synchronized (this) {
-            to.failed();
+            to.failed(batch);
             batch.lastToFirst().forEachRemaining(write -> {
                 if (!putBackOrRelease(write, to, failure)) {
                     ended.addFirst(write);
@@ -437,5 +451,10 @@ public final class WriteQueue {
 
     public boolean isStopping() {
         return isStopping;
+    }
+
+    /** How many bytes of writes may wait. */
+    public long maxBytes() {
+        return maxBytes;
     }
 }

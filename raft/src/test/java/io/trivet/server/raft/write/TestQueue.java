@@ -77,6 +77,7 @@ public final class TestQueue implements WriteSender, AutoCloseable {
                 level,
                 new QueueMetrics(metrics),
                 MAX_WRITES,
+                8 << 20,
                 Duration.ofSeconds(1));
         leadership.onSuccession(queue::leaderChanged);
     }

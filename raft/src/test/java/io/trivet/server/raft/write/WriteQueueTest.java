@@ -654,4 +654,20 @@ class WriteQueueTest {
             assertEquals("[-1] [1]", batches());
         }
     }
+
+    @Test
+    void when_largeWritesOutrunTheDisk_then_fewAreInFlight_andFewWait_alsoAfterTheirDeadlines() {
+        afterTheFirstWrite();
+        node.elect(SELF);
+        for (int i = 1; i <= 12; i++) {
+            assertFalse(propose(put(i, 1 << 20)).isDone());
+        }
+        pass(TIMEOUT);
+
+        assertEquals("[1] [2] [3] [4]", batches());
+        assertEquals("OVERLOADED: too many writes are under way on this node", failure(propose(put(13, 1 << 20))));
+        assertFalse(propose(put(14)).isDone(), "a short one");
+        sent.get(0).end();
+        assertEquals("[1] [2] [3] [4] [5]", batches());
+    }
 }

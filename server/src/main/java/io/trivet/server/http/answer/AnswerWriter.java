@@ -1,9 +1,8 @@
 package io.trivet.server.http.answer;
 
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.ClientConnection;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
+import io.trivet.statemachine.command.Entry;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import java.io.IOException;
@@ -19,7 +18,8 @@ import org.xnio.channels.StreamSinkChannel;
 /**
  * Writes one answer as fast as its client takes it, and cuts off a client that takes nothing for {@link AnswerLimits#patience}. Over HTTP/2 a
  * client can leave one stream unread while it goes on with others, so each answer has a limit of time of its own. Its end does not wait for that
- * of the request's body. Runs on the connection's I/O thread. Does not block.
+ * of the request's body. It counts what waits for the client in the {@link Backlog}. Runs on the connection's I/O thread.
+ * Does not block.
  */
 final class AnswerWriter {
     static final long ANY_RATE = 0;
@@ -40,15 +40,6 @@ final class AnswerWriter {
     private static final ThreadLocal<ByteBuffer> SLICE =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(128 << 10));
 
-    /** Every response over HTTP/2 waits until its thread has flushed it. One that waits for longer waits for its client. */
-    private static final Duration FIRST_CHECK = Duration.ofMillis(20);
-
-    /** A socket tells of room only when a third of its buffer is free, which takes a slow client long. So the writer tries. */
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-
-    /** What Undertow holds for a waiting stream of HTTP/2: a buffer for a frame, and one for its header. */
-    private static final int STREAM_BYTES = 32 << 10;
-
     /** Makes the parts of an answer. */
     interface Listener {
         /**
@@ -57,8 +48,10 @@ final class AnswerWriter {
          */
         void taken();
 
-        /** The client has taken so many more bytes. */
-        default void progressed(int bytes) {}
+        /** Whether there may be more than one. */
+        default boolean hasParts() {
+            return true;
+        }
 
         /** The writer has ended the answer, or has cut it off. Called once at most. */
         default void ended() {}
@@ -69,20 +62,23 @@ final class AnswerWriter {
     private final long minRate;
     private final Listener listener;
     private final StreamSinkChannel channel;
+    private final Backlog backlog;
+    private final Backlog.Entry unread;
+
+    /** What the connection had sent before this response. The rate is that of all its streams. */
+    private final long sentBefore;
+
     private ByteBuffer part = NOTHING;
     private boolean isLastPart;
     private boolean isShut;
     private boolean isClosed;
     private @Nullable Exception failure;
-    private long takenBytes;
+
     private long waitedNanos;
     private long waitsSince;
 
     /** Set while the writer waits for the client. */
     private XnioExecutor.@Nullable Key timer;
-
-    /** Set while a stream of HTTP/2 waits for its client. */
-    private TransferMemory.@Nullable Share buffers;
 
     /** @param minRate how many bytes a second the client has to read after {@link AnswerLimits#patience} */
     AnswerWriter(HttpServerExchange exchange, AnswerLimits limits, long minRate, Listener listener) {
@@ -90,6 +86,9 @@ final class AnswerWriter {
         this.limits = limits;
         this.minRate = minRate;
         this.listener = listener;
+        this.backlog = Backlog.of(exchange, limits.unread());
+        this.unread = backlog.new Entry(exchange, listener.hasParts(), this::retry, this::cutOff);
+        this.sentBefore = backlog.sentBytes();
         this.channel = exchange.getResponseChannel();
         channel.getWriteSetter().set(writable -> goOn()); // over HTTP/2 in place of the watch for a departure
     }
@@ -125,6 +124,21 @@ final class AnswerWriter {
     /** Lets go of the rest of the part. The listener hears when the client can take more. */
     void dropPart() {
         part = NOTHING;
+        count();
+    }
+
+    /** How many bytes of the part the client has not taken yet. */
+    int remaining() {
+        return part.remaining();
+    }
+
+    /** Whether something was written since the last pause, and is counted. */
+    boolean hasBuffers() {
+        return unread.isHeld();
+    }
+
+    private void count() {
+        unread.hold(isClosed ? 0 : (long) part.capacity() + backlog.overhead);
     }
 
     /** Writes what the client has not taken yet. Returns whether the next part may follow. */
@@ -139,11 +153,12 @@ final class AnswerWriter {
                     awaitClient();
                     return false;
                 }
-                takenBytes += count;
-                listener.progressed(count);
+                unread.sent(count);
                 stopTimer();
             }
-            part = NOTHING;
+            if (part.capacity() > 0) {
+                dropPart();
+            }
             if (!isLastPart) {
                 return true;
             } else if (!isShut) {
@@ -195,6 +210,7 @@ final class AnswerWriter {
 
     /** Goes on once the client can take more, and the thread's other connections have had their turn. */
     void awaitClient() {
+        long takenBytes = backlog.sentBytes() - sentBefore;
         long allowedNanos = minRate == ANY_RATE
                 ? Long.MAX_VALUE
                 : limits.patience().toNanos() + TimeUnit.SECONDS.toNanos(takenBytes) / minRate;
@@ -204,30 +220,24 @@ final class AnswerWriter {
             return;
         } else if (timer == null) {
             waitsSince = limits.scheduler().nanoTime();
-            checkAfter(FIRST_CHECK, limits.patience());
+            timer = IoThreads.after(exchange.getIoThread(), limits.patience(), this::timeOut);
         }
+        count();
         channel.resumeWrites();
     }
 
-    /** @param left how much of {@link AnswerLimits#patience} is left now */
-    private void checkAfter(Duration time, Duration left) {
-        timer = IoThreads.after(exchange.getIoThread(), time, () -> check(left.minus(time)));
+    private void timeOut() {
+        fail(new IOException("the client took nothing for " + limits.patience().toMillis() + " ms"));
     }
 
-    private void check(Duration left) {
-        if (left.isNegative() || left.isZero()) {
-            fail(new IOException(
-                    "the client took nothing for " + limits.patience().toMillis() + " ms"));
-            return;
+    /** Runs at intervals while the client is slow. Frees what it has read of a long part. */
+    private void retry() {
+        if (part.capacity() > ResponseMemory.SHORT_BYTES && part.remaining() <= part.capacity() / 2) {
+            part = ByteBuffer.allocate(part.remaining()).put(part).flip();
+            count();
         }
-        checkAfter(left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL, left);
-        if (exchange.getConnection() instanceof HttpServerConnection) {
-            if (part.hasRemaining() || isLastPart) {
-                goOn();
-            }
-        } else if (buffers == null) {
-            buffers = limits.unread().take(STREAM_BYTES, () -> Threads.execute(exchange.getIoThread(), this::cutOff));
-            ClientConnection.countStalled(exchange, 1);
+        if (exchange.getConnection() instanceof HttpServerConnection && part.hasRemaining()) {
+            goOn();
         }
     }
 
@@ -235,6 +245,7 @@ final class AnswerWriter {
     void pause() {
         channel.suspendWrites();
         stopTimer();
+        unread.hold(0);
     }
 
     private void stopTimer() {
@@ -242,11 +253,6 @@ final class AnswerWriter {
             timer.remove();
             timer = null;
             waitedNanos += limits.scheduler().nanoTime() - waitsSince;
-        }
-        if (buffers != null) {
-            buffers.giveBack();
-            buffers = null;
-            ClientConnection.countStalled(exchange, -1);
         }
     }
 

@@ -4,15 +4,12 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,28 +24,26 @@ import org.xnio.XnioIoThread;
 final class LongAnswer implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LongAnswer.class);
 
-    /** What a part may need until its length is known: it ends with a whole record. */
-    private static final long MOST_BYTES = Body.Parts.BYTES + (2 << 20);
-
-    /** How soon to ask again for memory that others have. The pause doubles, up to {@link #MEMORY_TIME}. */
-    private static final Duration MEMORY_RETRY = Duration.ofMillis(20);
-
     /** How long a part is kept of which the client takes nothing. */
     private static final Duration MEMORY_TIME = Duration.ofMillis(200);
 
     private final HttpServerExchange exchange;
     private final XnioIoThread thread;
     private final Body.InParts body;
-    private final ResponseMemory memory;
+    private final Backlog backlog;
     private final AnswerWriter writer;
 
-    private TransferMemory.@Nullable Share share;
+    /** Set while the next part waits for memory. */
+    private ResponseMemory.@Nullable Share share;
+
     private XnioExecutor.@Nullable Key timer;
 
     /** The part that was forgotten, without its bytes; null if none was. */
     private @Nullable Forgotten forgotten;
 
-    private Duration retry = MEMORY_RETRY;
+    /** A part ends with a whole record, so the last one is the best guess for the next. */
+    private int expectedBytes = Body.Parts.BYTES;
+
     private boolean isMaking;
     private boolean isClosed;
 
@@ -58,7 +53,7 @@ final class LongAnswer implements AnswerWriter.Listener {
         this.exchange = exchange;
         this.thread = exchange.getIoThread();
         this.body = body;
-        this.memory = limits.unread();
+        this.backlog = Backlog.of(exchange, limits.unread());
         this.writer = new AnswerWriter(exchange, limits, AnswerWriter.MIN_RATE, this);
     }
 
@@ -86,13 +81,6 @@ final class LongAnswer implements AnswerWriter.Listener {
         }
     }
 
-    @Override
-    public void progressed(int bytes) {
-        if (share != null) {
-            share.progressed(bytes);
-        }
-    }
-
     private void next() {
         giveBack();
         if (isClosed) {
@@ -100,15 +88,28 @@ final class LongAnswer implements AnswerWriter.Listener {
         } else {
             isMaking = true;
             RequestLoad.endPhase(exchange, Wait.CLIENT);
-            body.executor().execute(this::make);
+            share = backlog.account.tryTake((long) expectedBytes + backlog.overhead, true);
+            if (share != null) {
+                granted();
+            } else {
+                share = backlog.await(expectedBytes, true, this::granted);
+            }
         }
     }
 
-    /** Runs on the executor, so that the most that a part may need is taken for few of them at a time, and for a moment. */
-    private void make() {
-        TransferMemory.Share taken = memory.tryTakeForPart(MOST_BYTES, () -> Threads.execute(thread, writer::cutOff));
-        if (taken == null) {
-            Threads.execute(thread, this::awaitMemory);
+    private void granted() {
+        ResponseMemory.Share taken = share;
+        if (taken != null) {
+            share = null;
+            body.executor().execute(() -> make(taken));
+        }
+    }
+
+    /** Runs on the executor, so few parts at a time can turn out longer than expected. */
+    private void make(ResponseMemory.Share taken) {
+        if (!taken.isCovered()) {
+            taken.giveBack();
+            Threads.execute(thread, this::next);
             return;
         }
         try {
@@ -121,23 +122,20 @@ final class LongAnswer implements AnswerWriter.Listener {
         }
     }
 
-    private void awaitMemory() {
-        IoThreads.after(thread, retry, this::next);
-        retry = Collections.min(List.of(retry.multipliedBy(2), MEMORY_TIME));
-    }
-
-    private void made(byte @Nullable [] next, TransferMemory.Share taken) {
+    private void made(byte @Nullable [] next, ResponseMemory.Share taken) {
         isMaking = false;
         RequestLoad.endPhase(exchange, Wait.STORE);
-        share = taken;
-        retry = MEMORY_RETRY;
-        if (isClosed) {
-            giveBack();
-            closeParts();
-        } else if (next == null) {
-            writer.end();
-        } else {
-            write(next);
+        try {
+            if (isClosed) {
+                closeParts();
+            } else if (next == null) {
+                writer.end();
+            } else {
+                expectedBytes = next.length;
+                write(next);
+            }
+        } finally {
+            taken.giveBack(); // the writer counts what is left
         }
     }
 
@@ -154,17 +152,17 @@ final class LongAnswer implements AnswerWriter.Listener {
         if (writer.write(part)) {
             taken();
         } else {
-            watch(part, part.remaining());
+            watch(writer.remaining());
         }
     }
 
     /** Forgets a part if its client takes nothing of it for a while. The writer then has nothing left, and asks for more once it can write. */
-    private void watch(ByteBuffer part, int remaining) {
+    private void watch(int remaining) {
         timer = IoThreads.after(thread, MEMORY_TIME, () -> {
-            if (part.remaining() < remaining) {
-                watch(part, part.remaining());
+            if (writer.remaining() < remaining) {
+                watch(writer.remaining());
             } else if (body.parts().back()) {
-                forgotten = new Forgotten(part.limit(), part.position());
+                forgotten = new Forgotten(expectedBytes, expectedBytes - remaining);
                 writer.dropPart();
                 giveBack();
             }
@@ -185,6 +183,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private void close() {
         isClosed = true;
         writer.close();
+        isMaking &= share == null;
         giveBack();
         if (!isMaking) {
             closeParts();

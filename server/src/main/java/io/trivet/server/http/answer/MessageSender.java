@@ -17,11 +17,10 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     /** After so many bytes it is the turn of the thread's other connections. */
     private static final int TURN_BYTES = 64 << 10;
 
+    private static final int SHORT_BYTES = ResponseMemory.TINY_BYTES;
+
     /** Null until the first message, as until then a failure can still have a status of HTTP. */
     private @Nullable AnswerWriter writer;
-
-    /** A long message that is to be sent next. */
-    private byte @Nullable [] following;
 
     private boolean isClosed;
 
@@ -56,6 +55,8 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
         } catch (RuntimeException e) {
             LOG.debug("an answer was cut off", e);
             cutOff();
+        } finally {
+            endReservation();
         }
     }
 
@@ -63,20 +64,16 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     private void sendMessages() {
         int sent = 0;
         while (true) {
-            if (following == null) { // otherwise the memory is for that one
-                giveBack();
-            }
-            if (following == null && source.hasEnded()) {
+            if (source.hasEnded()) {
                 writer().end();
                 return;
             } else if (sent >= TURN_BYTES) {
                 writer().awaitClient();
                 return;
             }
-            byte[] next = following == null ? source.next() : following;
-            following = null;
+            // Even the shortest message takes buffers of HTTP/2, unless the stream has them already.
+            byte[] next = (writer != null && writer.hasBuffers()) || reserve(0) ? source.next() : null;
             if (next == null) {
-                giveBack();
                 if (writer != null) {
                     writer.flush();
                 }
@@ -84,13 +81,12 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
             }
             AnswerWriter begun = writer(); // before the source is asked again: from here on the status is fixed
             byte[] message = isShort(next.length) ? together(next) : next;
-            if (following == null) {
-                count(message);
-            }
+
             sent += message.length;
             if (!begun.write(ByteBuffer.wrap(message))) {
                 return;
             }
+            endReservation();
         }
     }
 
@@ -102,10 +98,10 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     }
 
     private boolean isShort(int bytes) {
-        return bytes < SHORT_BYTES && !hasReserved() && !source.hasEnded();
+        return bytes < SHORT_BYTES && !source.hasEnded();
     }
 
-    /** Adds the short messages that come next. A long one would be copied, so it is sent after them. */
+    /** Adds the messages that come next, until they are no longer short.  */
     private byte[] together(byte[] first) {
         byte[] another = source.next();
         if (another == null) {
@@ -114,10 +110,6 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
         ByteArrayOutputStream all = new ByteArrayOutputStream(2 * SHORT_BYTES);
         all.writeBytes(first);
         while (another != null) {
-            if (hasReserved() || another.length >= SHORT_BYTES) {
-                following = another;
-                break;
-            }
             all.writeBytes(another);
             another = isShort(all.size()) ? source.next() : null;
         }
@@ -138,8 +130,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     public void ended() {
         if (!isClosed) {
             isClosed = true;
-            following = null;
-            giveBack();
+            cancelReservation();
             if (writer != null) {
                 writer.close();
             }

@@ -27,14 +27,6 @@ public final class PartMemory {
     }
 
     /**
-     * How many bytes a node may keep. The JVM allows as much direct memory as heap unless it is told otherwise. Connections need most of what the
-     * row cache leaves of it, and these blocks are never freed.
-     */
-    public static long limit(long heapBytes, long rowCacheBytes) {
-        return Math.min(heapBytes / 16, Math.max(0, heapBytes - rowCacheBytes) / 8);
-    }
-
-    /**
      * Takes room for a part.
      *
      * @param giveUp asks for the room back when it was held for long and others need it; must not block

@@ -1,7 +1,6 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.http.connection.LastingAnswers;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
@@ -10,17 +9,22 @@ import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpAttachments;
 import io.undertow.server.protocol.http.HttpServerConnection;
+import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Sends answers, on any thread, once for each exchange. */
 public final class Responder {
+    /** The memory of a response that is not being written yet. */
+    static final AttachmentKey<ResponseMemory.Share> RESERVED = AttachmentKey.create(ResponseMemory.Share.class);
+
     private static final byte[] NOTHING = {};
 
     private final AnswerLimits limits;
@@ -37,45 +41,73 @@ public final class Responder {
     }
 
     /**
-     * Counts a response that waits for this node before it is sent, such as for the audit log.
+     * Reserves memory for the response to a read. If there is none, the read waits for it and is repeated.
      *
-     * @return takes it or its replacement, once, and passes that on
+     * @param again repeats the read, on the I/O thread
+     * @param timeout how long it may wait
      */
-    public Consumer<Response> countUntilSent(Response response, Consumer<Response> send) {
-        int bytes = bytesInMemory(response.body());
-        if (bytes <= ResponseMemory.TINY_BYTES) {
-            return send;
+    public CompletableFuture<Response> reserveForRead(
+            HttpServerExchange exchange,
+            Response response,
+            Supplier<CompletableFuture<Response>> again,
+            Supplier<Duration> timeout) {
+        if (needsMemory(exchange, response)) {
+            Backlog backlog = Backlog.of(exchange, limits.unread());
+            ResponseMemory.Share share =
+                    backlog.account.tryTake((long) bytesInMemory(response) + backlog.overhead, false);
+            if (share == null) {
+                return new RepeatedRead(exchange, backlog, again).start(bytesInMemory(response), timeout.get());
+            }
+            exchange.putAttachment(RESERVED, share);
         }
-        TransferMemory.Share share = limits.unread().take(bytes, () -> {});
-        share.settle(bytes); // its client is not to blame
-        return sent -> {
-            share.giveBack();
-            send.accept(sent);
-        };
+        return CompletableFuture.completedFuture(response);
     }
 
     /**
-     * Starts to send an answer. Does not block.
+     * Reserves memory for a response that cannot wait for it, unless it has some. {@link #send} must follow.
      *
      * @param write whether the request may have changed data
-     * @param errors tells the client that there is no memory for the answer
+     * @param errors tells the client that there is no memory
+     * @return the response, or such an error
      */
-    public void send(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
-        int bytes = exchange.getRequestMethod().equals(Methods.HEAD) ? 0 : bytesInMemory(response.body());
-        boolean hasWritten = write && !Request.onlyReads(exchange);
-        WholeAnswer whole = new WholeAnswer(exchange, limits);
-        if (bytes <= ResponseMemory.TINY_BYTES || whole.reserve(bytes, hasWritten)) {
-            write(exchange, response, whole);
-        } else {
-            write(
-                    exchange,
-                    errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write),
-                    whole);
+    public Response reserve(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
+        if (!needsMemory(exchange, response) || exchange.getAttachment(RESERVED) != null) {
+            return response;
+        }
+        ResponseMemory.Share share =
+                Backlog.of(exchange, limits.unread()).account.tryTakeForWrite(bytesInMemory(response));
+        if (share == null) {
+            boolean hasWritten = write && !Request.onlyReads(exchange);
+            return errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write);
+        }
+        exchange.putAttachment(RESERVED, share);
+        return response;
+    }
+
+    /** Starts to send an answer. Does not block. */
+    public void send(HttpServerExchange exchange, Response response) {
+        ResponseMemory.Share reserved = exchange.removeAttachment(RESERVED);
+        if (reserved != null && !needsMemory(exchange, response)) { // it was for another response
+            reserved.giveBack();
+            reserved = null;
+        }
+        try {
+            write(exchange, response, new WholeAnswer(exchange, limits, reserved));
+        } catch (RuntimeException e) { // the exchange has ended with its connection
+            if (reserved != null) {
+                reserved.giveBack();
+            }
+            throw e;
         }
     }
 
-    private static int bytesInMemory(@Nullable Body body) {
-        return body instanceof Body.Whole whole ? whole.bytes().length : 0;
+    private static boolean needsMemory(HttpServerExchange exchange, Response response) {
+        return bytesInMemory(response) > ResponseMemory.TINY_BYTES
+                && !exchange.getRequestMethod().equals(Methods.HEAD);
+    }
+
+    static int bytesInMemory(Response response) {
+        return response.body() instanceof Body.Whole whole ? whole.bytes().length : 0;
     }
 
     private void write(HttpServerExchange exchange, Response response, WholeAnswer answer) {

@@ -1,7 +1,6 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.time.Duration;
@@ -14,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * call.
  */
 public abstract class Sender {
-    /** Shorter messages do not count as unread. */
-    static final int SHORT_BYTES = ResponseMemory.TINY_BYTES;
+    /** How long a large reservation is kept while the source reads its message again. */
+    private static final Duration KEEP = Duration.ofSeconds(1);
 
     /** The messages of one answer. Called on the connection's I/O thread, and must not block. */
     public interface Source {
@@ -37,13 +36,19 @@ public abstract class Sender {
     protected final Source source;
     private final AtomicBoolean isAwake = new AtomicBoolean();
 
-    /** The memory of a long message. */
-    private TransferMemory.@Nullable Share share;
+    protected final Backlog backlog;
+
+    /** The memory for a message that had to wait, or its place in the queue. */
+    private ResponseMemory.@Nullable Share reservation;
+
+    /** Whether a message was made with it. */
+    private boolean isUsed;
 
     protected Sender(HttpServerExchange exchange, AnswerLimits limits, Source source) {
         this.exchange = exchange;
         this.limits = limits;
         this.source = source;
+        this.backlog = Backlog.of(exchange, limits.unread());
     }
 
     /** Begins to send. Must be called once. */
@@ -70,52 +75,58 @@ public abstract class Sender {
         }
     }
 
-    /**
-     * Takes memory for the next message, until the client has taken that. Returns false when other clients have too much.
-     *
-     * @param bytes how long the message is, about
-     */
+    /** Whether a message of about so many bytes may be made now. */
+    public final boolean hasRoom(int bytes) {
+        return backlog.hasRoom(bytes, true);
+    }
+
+    /** The same, but if not, it queues for the memory. The source is asked again once that is reserved. */
     public final boolean reserve(int bytes) {
-        if (bytes <= SHORT_BYTES) {
+        if (reservation != null && reservation.isHeld()) {
+            long needed = (long) bytes + backlog.overhead;
+            if (needed <= Math.max(reservation.bytes(), ResponseMemory.SHORT_BYTES) && reservation.isCovered()) {
+                isUsed |= bytes >= (reservation.bytes() - backlog.overhead) / 2;
+                return true;
+            }
+            cancelReservation();
+        }
+        if (hasRoom(bytes)) {
             return true;
+        } else if (reservation == null) {
+            reservation = backlog.await(bytes, true, this::granted);
         }
-        share = limits.unread().tryTake(bytes, () -> execute(this::cutOff));
-        return share != null;
+        return false;
     }
 
-    /** The same for a source that can wait for the memory. */
-    public final boolean reserveIfSpare(int bytes) {
-        if (bytes <= SHORT_BYTES) {
-            return true;
-        }
-        share = limits.unread().tryTakeForPart(bytes, () -> execute(this::cutOff));
-        return share != null;
+    /** Whether what {@link #reserve} has queued for is not there yet. */
+    public final boolean awaitsMemory() {
+        return reservation != null && !reservation.isHeld();
     }
 
-    /** Counts a message at its real length, which may be far above what was reserved. */
-    protected final void count(byte[] message) {
-        if (share != null) {
-            share.resize(message.length);
-        } else if (message.length > 2 * SHORT_BYTES) { // short ones are sent together
-            share = limits.unread().take(message.length, () -> execute(this::cutOff));
-        }
-    }
-
-    /** The client has taken so many more bytes. */
-    public final void progressed(int bytes) {
-        if (share != null) {
-            share.progressed(bytes);
+    private void granted() {
+        ResponseMemory.Share granted = reservation;
+        send();
+        if (granted != null && granted.isHeld()) {
+            IoThreads.after(exchange.getIoThread(), KEEP, () -> {
+                if (granted.isHeld()) {
+                    cancelReservation();
+                }
+            });
         }
     }
 
-    protected final boolean hasReserved() {
-        return share != null;
+    /** Must be called once the source's message is counted as unread, or it had none. */
+    protected final void endReservation() {
+        if (isUsed) {
+            cancelReservation();
+        }
     }
 
-    protected final void giveBack() {
-        if (share != null) {
-            share.giveBack();
-            share = null;
+    protected final void cancelReservation() {
+        isUsed = false;
+        if (reservation != null) {
+            reservation.giveBack();
+            reservation = null;
         }
     }
 

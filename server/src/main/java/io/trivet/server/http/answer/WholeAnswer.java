@@ -1,7 +1,6 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.TransferMemory;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -10,47 +9,44 @@ import org.jspecify.annotations.Nullable;
 final class WholeAnswer implements AnswerWriter.Listener {
     private final HttpServerExchange exchange;
     private final AnswerLimits limits;
-    private TransferMemory.@Nullable Share share;
-    private @Nullable AnswerWriter writer;
+    private ResponseMemory.@Nullable Share reserved;
 
-    WholeAnswer(HttpServerExchange exchange, AnswerLimits limits) {
+    /** @param reserved is given back once the writer counts the body; null for a tiny one */
+    WholeAnswer(HttpServerExchange exchange, AnswerLimits limits, ResponseMemory.@Nullable Share reserved) {
         this.exchange = exchange;
         this.limits = limits;
-    }
-
-    /**
-     * Takes memory for the body, until that is sent. Returns false if there is no room.
-     *
-     * @param isOfWrite whether the request may have changed data
-     */
-    boolean reserve(int bytes, boolean isOfWrite) {
-        Runnable cutOff = () -> Threads.execute(exchange.getIoThread(), this::cutOff);
-        share = isOfWrite
-                ? limits.unread().tryTakeForWrite(bytes, cutOff)
-                : limits.unread().tryTake(bytes, cutOff);
-        return share != null;
+        this.reserved = reserved;
     }
 
     void send(byte[] body) {
         if (exchange.isInIoThread()) {
+            writeInTurn(body);
+        } else {
+            Threads.execute(exchange.getIoThread(), () -> writeInTurn(body));
+        }
+    }
+
+    /** Even a tiny body takes buffers of HTTP/2, and a connection may get thousands at once. */
+    private void writeInTurn(byte[] body) {
+        Backlog backlog = Backlog.of(exchange, limits.unread());
+        if (reserved != null || backlog.hasRoom(body.length, false)) {
             write(body);
         } else {
-            Threads.execute(exchange.getIoThread(), () -> write(body));
+            reserved = backlog.await(body.length, false, () -> write(body));
         }
     }
 
     private void write(byte[] body) {
-        if (exchange.isResponseChannelAvailable() && !exchange.isResponseComplete()) {
-            writer = new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this);
-            writer.end(ByteBuffer.wrap(body));
-        } else { // the connection has ended
-            ended();
-        }
-    }
-
-    private void cutOff() {
-        if (writer != null) {
-            writer.cutOff();
+        try {
+            if (exchange.isResponseChannelAvailable()
+                    && !exchange.isResponseComplete()) { // or the connection has ended
+                new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this).end(ByteBuffer.wrap(body));
+            }
+        } finally {
+            if (reserved != null) {
+                reserved.giveBack();
+                reserved = null;
+            }
         }
     }
 
@@ -60,16 +56,7 @@ final class WholeAnswer implements AnswerWriter.Listener {
     }
 
     @Override
-    public void progressed(int bytes) {
-        if (share != null) {
-            share.progressed(bytes);
-        }
-    }
-
-    @Override
-    public void ended() {
-        if (share != null) {
-            share.giveBack();
-        }
+    public boolean hasParts() {
+        return false;
     }
 }

@@ -7,6 +7,7 @@ import io.undertow.protocols.http2.Http2StreamSinkChannel;
 import io.undertow.server.AbstractServerConnection;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
+import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
@@ -54,9 +55,6 @@ public final class ClientConnection {
     private volatile boolean isGrpc;
     private volatile boolean isSentAway;
     private volatile boolean isAskedWhetherItKnows;
-
-    /** How many responses over HTTP/2 wait for the client. Used on the I/O thread. */
-    private int stalled;
 
     /** When the client was last known to be there. */
     private long heardAt;
@@ -244,16 +242,32 @@ public final class ClientConnection {
         return streams.unanswered();
     }
 
-    /** A response over HTTP/2 has begun (1) or ceased (-1) to wait for its client. */
-    public static void countStalled(HttpServerExchange exchange, int change) {
-        ClientConnection client = exchange.getConnection().getAttachment(KEY);
-        if (client != null) {
-            client.stalled += change;
+    /** Has a WebSocket, or the HTTP/2 connection of a request, write as much as its socket takes now. */
+    public static void tryWrite(HttpServerExchange exchange) {
+        ClientConnection http1 = of(exchange);
+        ClientConnection client =
+                http1 != null ? http1 : exchange.getConnection().getAttachment(KEY);
+        if (client != null && client.channel.getSinkChannel().isWriteResumed()) {
+            client.channel.getSinkChannel().wakeupWrites();
         }
     }
 
-    boolean hasStalled() {
-        return stalled > 0;
+    /**
+     * Stops opening the flow-control window of a request's body. What is under way must still be read, or it would hold up the other streams.
+     *
+     * @return lets the client send on, and must be called; null if the connection did not begin with HTTP/2
+     */
+    public static @Nullable Runnable pauseRequest(HttpServerExchange exchange) {
+        return !(exchange.getConnection() instanceof HttpServerConnection)
+                        && response(exchange).getChannel() instanceof Http2Requests requests
+                ? requests.pause(stream(exchange))
+                : null;
+    }
+
+    /** Whether a request is a stream of HTTP/2 whose own flow-control window is used up. */
+    public static boolean isWindowClosed(HttpServerExchange exchange) {
+        return !(exchange.getConnection() instanceof HttpServerConnection)
+                && (int) field(Http2StreamSinkChannel.class, "flowControlWindow", response(exchange)) <= 0;
     }
 
     /** How many requests over HTTP/2 were cancelled of late; 0 once the connection ends. */
@@ -290,11 +304,19 @@ public final class ClientConnection {
 
     /** Undertow hides on which stream a request has come. */
     private static int stream(HttpServerExchange exchange) {
+        return response(exchange).getStreamId();
+    }
+
+    private static Http2StreamSinkChannel response(HttpServerExchange exchange) {
         ServerConnection connection = exchange.getConnection();
+        return (Http2StreamSinkChannel) field(connection.getClass(), "responseChannel", connection);
+    }
+
+    private static Object field(Class<?> type, String name, Object of) {
         try {
-            Field answer = connection.getClass().getDeclaredField("responseChannel");
-            answer.setAccessible(true);
-            return ((Http2StreamSinkChannel) answer.get(connection)).getStreamId();
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(of);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of Undertow has no such field", e);
         }

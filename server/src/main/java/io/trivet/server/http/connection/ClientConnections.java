@@ -2,7 +2,9 @@ package io.trivet.server.http.connection;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.Quota;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.undertow.server.HttpServerExchange;
@@ -13,8 +15,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +32,8 @@ public final class ClientConnections {
     /** How many requests a client may have under way on one connection. Each watch of a gRPC client may be one. */
     public static final int MAX_STREAMS = 10_000;
 
-    /** How many requests over HTTP/2 all clients together may cancel within two minutes: 100 for each MiB of the heap. One takes 3 KiB. */
-    private static final long MAX_RESETS = 100 * (Runtime.getRuntime().maxMemory() >> 20);
+    /** What Undertow keeps of a cancelled request over HTTP/2, for up to two minutes. */
+    private static final int RESET_BYTES = 3 << 10;
 
     /** Clients on the same machine can cancel 4,000 requests in as long. */
     private static final Duration RESET_CHECK_INTERVAL = Duration.ofMillis(100);
@@ -62,7 +66,13 @@ public final class ClientConnections {
     private final @Nullable TlsConnections tls;
     private final HttpOpenListener undertow;
     private final int bufferBytes;
-    private final BooleanSupplier isMemoryFull;
+    private final Quota openRequests;
+    private final int maxConnections;
+
+    /** How many connections count against {@link #openRequests}. */
+    private final AtomicInteger counted = new AtomicInteger();
+
+    private final Predicate<HttpServerExchange> isClogged;
     private final Throttle warnings;
 
     /** Also some that are closed by now. */
@@ -79,7 +89,8 @@ public final class ClientConnections {
      * @param tls null for connections without
      * @param undertow serves the connections
      * @param bufferBytes the size of Undertow's buffers
-     * @param isMemoryFull whether unread responses have all their memory; then a client that has some gets no further stream
+     * @param memory connections count as open requests, and cancelled requests may use what those leave
+     * @param isClogged whether responses queue for a client that has stopped reading; then it gets no further stream
      */
     public ClientConnections(
             Scheduler scheduler,
@@ -87,19 +98,22 @@ public final class ClientConnections {
             @Nullable TlsConnections tls,
             HttpOpenListener undertow,
             int bufferBytes,
-            BooleanSupplier isMemoryFull) {
+            MemoryBudget memory,
+            Predicate<HttpServerExchange> isClogged) {
         this.scheduler = scheduler;
         this.http = http;
         this.tls = tls;
         this.undertow = undertow;
         this.bufferBytes = bufferBytes;
-        this.isMemoryFull = isMemoryFull;
+        this.openRequests = memory.openRequests();
+        this.maxConnections = Math.min(http.maxConnections(), memory.maxConnections());
+        this.isClogged = isClogged;
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 
     /** How many connections the listener may accept: one more than may stay, as one that is idle then gives way. */
     public int maxAccepted() {
-        return http.maxConnections() + 1;
+        return maxConnections + 1;
     }
 
     /** Looks for idle connections from now on, until the thread ends. */
@@ -182,7 +196,7 @@ public final class ClientConnections {
             client.speaksGrpc();
         }
         boolean isLeft = isGrpc && isStopping;
-        if (isLeft || client.unanswered() > MAX_STREAMS || (client.hasStalled() && isMemoryFull.getAsBoolean())) {
+        if (isLeft || client.unanswered() > MAX_STREAMS || isClogged.test(exchange)) {
             client.refuse(exchange);
             if (isLeft) {
                 client.bidFarewell();
@@ -250,6 +264,8 @@ public final class ClientConnections {
             IoThreads.after(thread, RESET_CHECK_INTERVAL, () -> {
                 checksOften.set(false);
                 checkOften(thread);
+                int now = open.size();
+                openRequests.take(MemoryBudget.CONNECTION_BYTES * (now - counted.getAndSet(now)));
                 limitResets(scheduler.nanoTime());
                 makeRoom();
             });
@@ -258,7 +274,8 @@ public final class ClientConnections {
 
     /** Closes the connections on which most requests were cancelled, once there are too many: Undertow forgets them then. */
     private void limitResets(long now) {
-        while (open.values().stream().mapToLong(client -> client.resets(now)).sum() > MAX_RESETS) {
+        long most = Math.max(openRequests.free(), openRequests.limit() / 8) / RESET_BYTES;
+        while (open.values().stream().mapToLong(client -> client.resets(now)).sum() > most) {
             open.values().stream()
                     .max(Comparator.comparingInt(client -> client.resets(now)))
                     .filter(client -> client.resets(now) > 0)
@@ -268,16 +285,16 @@ public final class ClientConnections {
 
     /** Closes the connection that has been idle for longest if there are too many, so that a probe or an operator gets through. */
     private void makeRoom() {
-        if (open.size() <= http.maxConnections()) {
+        if (open.size() <= maxConnections) {
             return;
         }
         open.values().removeIf(client -> !client.isOpen());
         long now = scheduler.nanoTime();
-        if (open.size() > http.maxConnections()) {
+        if (open.size() > maxConnections) {
             if (warnings.admits()) {
                 LOG.warn(
                         "this node has all {} connections of clients that it takes: idle ones are closed, and new ones wait for that",
-                        http.maxConnections());
+                        maxConnections);
             }
             open.values().stream()
                     .max(Comparator.comparingLong(client -> client.idleNanos(now)))

@@ -11,7 +11,10 @@ import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.xnio.IoUtils;
 import org.xnio.OptionMap;
 import org.xnio.StreamConnection;
 
@@ -26,6 +29,9 @@ final class Http2Requests extends Http2Channel {
     /** The frame after the one that was parsed last, if its header has come. */
     private @Nullable Http2Frame following;
 
+    /** The streams whose clients must not send on, with the window that is owed to each. */
+    private final Map<Integer, Integer> paused = new ConcurrentHashMap<>();
+
     private Http2Requests(StreamConnection connection, ByteBufferPool buffers, OptionMap options) {
         super(connection, null, buffers, null, false, false, options);
     }
@@ -36,6 +42,28 @@ final class Http2Requests extends Http2Channel {
         Http2Channel channel = new Http2Requests(connection, undertow.getBufferPool(), options);
         channel.getReceiveSetter().set(new Http2ReceiveListener(undertow.getRootHandler(), options, bufferBytes, null));
         channel.resumeReceives();
+    }
+
+    /** See {@link ClientConnection#pauseRequest}. */
+    Runnable pause(int stream) {
+        paused.put(stream, 0);
+        return () -> {
+            Integer owed = paused.remove(stream);
+            try {
+                if (owed != null && owed > 0 && isOpen()) {
+                    sendUpdateWindowSize(stream, owed);
+                }
+            } catch (IOException e) {
+                IoUtils.safeClose(this);
+            }
+        };
+    }
+
+    @Override
+    public void sendUpdateWindowSize(int stream, int bytes) throws IOException {
+        if (paused.computeIfPresent(stream, (same, owed) -> owed + bytes) == null) {
+            super.sendUpdateWindowSize(stream, bytes);
+        }
     }
 
     @Override

@@ -9,20 +9,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory of what clients are sending or have not read yet. When others need it, the oldest transfers of slow clients are cut off.
+ * Limits the memory of what clients are sending, or what is kept for them. When others need it, the oldest transfers of slow clients are cut off.
  * Thread-safe.
  */
 public final class TransferMemory {
     /** What a client has at least, and for each so many bytes a second more. */
     public static final Duration PATIENCE = Duration.ofSeconds(2);
 
+    /** The same if a long transfer needs the memory. Honest ones fill their part of it, and a busy node delays them all. */
+    private static final Duration LONG_PATIENCE = Duration.ofSeconds(10);
+
     private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
-    /** A transfer that tells of its progress begins anew after so many bytes: 64 KiB for each second of {@link #PATIENCE}. */
+    /** The time of a transfer begins anew after so many bytes: 64 KiB for each second of {@link #PATIENCE}. */
     private static final int PROGRESS_BYTES = 128 << 10;
 
+    /** Longer transfers leave an eighth of the limit to these. */
+    private static final int SHORT_BYTES = 64 << 10;
+
     private final Scheduler scheduler;
-    private final long minBytesPerSecond;
+
     private final long limit;
 
     /** Those that wait for their clients, the oldest first. */
@@ -32,18 +38,8 @@ public final class TransferMemory {
 
     /** @param limit in bytes */
     public TransferMemory(Scheduler scheduler, long limit) {
-        this(scheduler, limit, MIN_BYTES_PER_SECOND);
-    }
-
-    private TransferMemory(Scheduler scheduler, long limit, long minBytesPerSecond) {
         this.scheduler = scheduler;
         this.limit = limit;
-        this.minBytesPerSecond = minBytesPerSecond;
-    }
-
-    /** For transfers that call {@link Share#progressed}. They get no extra time for their size. */
-    public static TransferMemory byProgress(Scheduler scheduler, long limit) {
-        return new TransferMemory(scheduler, limit, Long.MAX_VALUE);
     }
 
     /**
@@ -52,23 +48,13 @@ public final class TransferMemory {
      * @param cutOff ends the transfer, later and on another thread
      * @return null if others have too much of it
      */
-    public @Nullable Share tryTake(long bytes, Runnable cutOff) {
-        return tryTake(bytes, Math.max(0, limit - bytes), cutOff); // one above the limit has its turn when it is alone
+    public synchronized @Nullable Share tryTake(long bytes, Runnable cutOff) {
+        return makeRoom(bytes, 0) ? add(bytes, cutOff) : null;
     }
 
-    /**
-     * The same with a limit of its own.
-     *
-     * @param others how many bytes the other transfers may have
-     */
-    public synchronized @Nullable Share tryTake(long bytes, long others, Runnable cutOff) {
-        return reduceTo(others) ? add(bytes, cutOff) : null;
-    }
-
-    /** Takes memory that is in use already, even above the limit. */
-    public synchronized Share take(long bytes, Runnable cutOff) {
-        reduceTo(limit - bytes);
-        return add(bytes, cutOff);
+    /** How much the others may have beside a transfer. One above the limit has its turn when they have little. */
+    private long others(long bytes) {
+        return bytes <= SHORT_BYTES ? Math.max(0, limit - bytes) : Math.max(limit / 8, limit - limit / 8 - bytes);
     }
 
     private Share add(long bytes, Runnable cutOff) {
@@ -78,8 +64,14 @@ public final class TransferMemory {
         return share;
     }
 
-    /** Cuts off slow transfers until at most so many bytes are used. Returns whether that was enough. */
-    public synchronized boolean reduceTo(long bytes) {
+    /**
+     * Cuts off slow transfers until one of this size fits. Returns whether that was enough.
+     *
+     * @param own how much of it is counted already
+     */
+    private boolean makeRoom(long size, long own) {
+        long bytes = others(size) + own;
+        Duration patience = size <= SHORT_BYTES ? PATIENCE : LONG_PATIENCE;
         if (used <= bytes) {
             return true;
         }
@@ -87,21 +79,16 @@ public final class TransferMemory {
         Iterator<Share> oldest = waiting.iterator();
         while (used > bytes && oldest.hasNext()) {
             Share share = oldest.next();
-            long late = now - share.since - PATIENCE.toNanos();
+            long late = now - share.since - patience.toNanos();
             if (late <= 0) {
                 break;
-            } else if (late > TimeUnit.SECONDS.toNanos(share.bytes) / minBytesPerSecond) {
+            } else if (share.bytes > 0 && late > TimeUnit.SECONDS.toNanos(share.bytes) / MIN_BYTES_PER_SECOND) {
                 oldest.remove();
                 share.free();
                 share.cutOff.run();
             }
         }
         return used <= bytes;
-    }
-
-    /** In bytes. */
-    public synchronized long used() {
-        return used;
     }
 
     /** The memory of one transfer. */
@@ -132,7 +119,7 @@ public final class TransferMemory {
         }
 
         /** Says how many bytes the transfer really has, whatever the limit. */
-        public void resize(long size) {
+        private void resize(long size) {
             synchronized (TransferMemory.this) {
                 if (!isFreed) {
                     used += size - bytes;
@@ -141,7 +128,7 @@ public final class TransferMemory {
             }
         }
 
-        /** The client has taken so many more bytes. One thread at a time. */
+        /** The client has sent so many more bytes. One thread at a time. */
         public void progressed(long count) {
             progress += count;
             if (progress >= PROGRESS_BYTES) {
@@ -162,7 +149,7 @@ public final class TransferMemory {
          */
         public boolean grow(long size) {
             synchronized (TransferMemory.this) {
-                boolean fits = used == bytes || reduceTo(Math.max(0, limit - (size - bytes)));
+                boolean fits = makeRoom(size, bytes);
                 if (isFreed || !fits) {
                     return false;
                 }

@@ -10,7 +10,6 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
-import io.trivet.server.config.DirectMemory;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
@@ -58,11 +57,7 @@ final class KvCalls {
         this.writes = writes;
         this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
-        long memory = Math.min(Runtime.getRuntime().maxMemory(), DirectMemory.limit());
-        long limit = Math.min(
-                config.limits().maxInflightBytes(),
-                PartMemory.limit(memory, config.storage().rowCacheBytes()));
-        PartMemory kept = new PartMemory(services.scheduler(), limit);
+        PartMemory kept = new PartMemory(services.scheduler(), keys.memory().keptPartBytes());
         this.longRanges = new LongRange.Context(
                 lists.parts(), kept, headers::at, config.limits().maxTimeout());
     }

@@ -36,6 +36,9 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     /** The revision of the record that was told last. */
     private long lastTold;
 
+    /** Whether a message has found no memory. It is read again once there is some. */
+    private boolean wasDropped;
+
     private boolean isReading;
     private boolean isClosed;
 
@@ -87,7 +90,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
                     } else if (failure != null) {
                         stream.end(EtcdErrors.status(failure, true));
                     } else if (leader != null && leader.getKv().getModRevision() != lastTold) {
-                        lastTold = leader.getKv().getModRevision();
+
                         next = leader;
                     }
                     stream.wake();
@@ -98,10 +101,16 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     public @Nullable Message next() {
         LeaderResponse taken = next;
         next = null;
-        if (taken == null && !isReading && watch != null && hasChanged(watch)) {
+        if (taken != null && stream.reserve(taken.getSerializedSize())) {
+            lastTold = taken.getKv().getModRevision();
+            return taken;
+        } else if (taken != null) {
+            wasDropped = true;
+        } else if (wasDropped ? !stream.awaitsMemory() : !isReading && watch != null && hasChanged(watch)) {
+            wasDropped = false;
             read();
         }
-        return taken;
+        return null;
     }
 
     private boolean hasChanged(Watch changes) {

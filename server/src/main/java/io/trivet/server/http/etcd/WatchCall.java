@@ -72,6 +72,9 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** The one whose revision is told in parts, between which there is no other message. */
     private @Nullable WatchEvents unfinished;
 
+    /** The one whose next message waits for memory. The others keep their order after it. */
+    private @Nullable WatchEvents waiting;
+
     /** The newest revision of which the client has heard a change. */
     private long latest;
 
@@ -81,7 +84,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** Those whose client has to hear how far they are. */
     private final Queue<WatchEvents> quiet = new ArrayDeque<>();
 
-    /** What the client has sent while a watch begins: its messages are handled one after the other. */
+    /** What the client has sent while a watch begins or is {@link #unfinished}: its messages are handled one after the other. */
     private final Queue<Runnable> received = new ArrayDeque<>();
 
     private boolean isBeginning;
@@ -125,7 +128,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     }
 
     private void handleReceived() {
-        while (!isBeginning && !received.isEmpty()) {
+        while (!isBeginning && unfinished == null && !received.isEmpty()) {
             received.remove().run();
         }
     }
@@ -202,7 +205,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         } else if (isClosed) {
             watch.close();
         } else {
-            begin(new WatchEvents(newId(asked), asked, headers, watch));
+            begin(new WatchEvents(newId(asked), asked, headers, watch, stream));
         }
     }
 
@@ -276,7 +279,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         WatchEvents events = watches.remove(asked.getWatchId());
         if (events != null) {
             events.close();
-            unfinished = unfinished == events ? null : unfinished;
+
             answers.add(cancelled(events.id(), "").build());
         }
     }
@@ -333,35 +336,49 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     @Override
     public @Nullable Message next() {
+
         Message answer = unfinished == null ? answers.next() : null;
         if (answer != null) {
             return answer;
         }
         while (true) {
-            WatchEvents events = unfinished != null ? unfinished : ready.poll();
+            WatchEvents events = unfinished != null ? unfinished : waiting != null ? waiting : ready.poll();
+            waiting = null;
             if (events == null) {
                 return progress();
             } else if (watches.get(events.id()) != events) {
                 continue; // cancelled
             }
             WatchResponse next = next(events);
+            if (unfinished != null && !events.isInParts()) {
+                stream.execute(this::handleReceived);
+            }
             unfinished = events.isInParts() ? events : null;
+            waiting = events.awaitsMemory() ? events : null;
             if (next != null && unfinished == null) {
                 ready.add(events);
             }
             if (next != null && next.getEventsCount() > 0) {
                 latest = Math.max(latest, next.getHeader().getRevision());
             }
-            if (next != null || unfinished != null) {
+            if (next != null || unfinished != null || waiting != null) {
                 return next;
             }
         }
+    }
+
+    @Override
+    public long rest() {
+        return unfinished == null ? 0 : unfinished.rest();
     }
 
     private @Nullable WatchResponse next(WatchEvents events) {
         try {
             return events.next(() -> isReady(events));
         } catch (FailureException e) {
+            if (events.rest() > 0) {
+                throw e; // nothing can be said within a message: the call is cut off, and its client resumes it
+            }
             watches.remove(events.id(), events);
             events.close();
             if (e.failure() instanceof Failure.Compacted past) {

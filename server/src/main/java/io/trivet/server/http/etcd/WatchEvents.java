@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.Event;
 import io.trivet.etcd.Event.EventType;
@@ -7,15 +8,22 @@ import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchCreateRequest.FilterType;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.server.failure.Failure;
-import io.trivet.server.failure.FailureException;
+import io.trivet.server.http.etcd.rpc.MessageStream;
+import io.trivet.server.service.watch.ChangeSet;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.Change.Kind;
-import io.trivet.statemachine.storage.KeyRecord;
+import io.trivet.statemachine.storage.RecordFields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of a {@link WatchCall}, and what it tells as etcd's events. Used on the call's thread. */
+/**
+ * One watch of a {@link WatchCall}, and what it tells as etcd's events. It keeps no events between two calls. A revision must come in one message,
+ * so a long one is measured first, and then sent in parts as it is read again. Used on the call's thread.
+ */
 final class WatchEvents {
     /**
      * A client that is behind gets short revisions together, up to so many bytes: some take 4 MiB in a message. One that keeps up gets each in a
@@ -23,27 +31,22 @@ final class WatchEvents {
      */
     private static final int MESSAGE_BYTES = 1 << 20;
 
-    /** A revision comes in one message, unless the client takes fragments; so much of it may be in memory. */
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
     private final long id;
     private final WatchCreateRequest asked;
     private final AnswerHeaders headers;
     private final Watch watch;
 
-    /** The events that are to be sent next, and the bytes that they have. */
-    private WatchResponse.Builder message = WatchResponse.newBuilder();
+    private final MessageStream<?> stream;
 
-    private int bytes;
+    /** The latest revision that is read in parts, and the length of its events. */
+    private long longRevision;
 
-    /** The revision of which only a part was added to this object; 0 when there is none. */
-    private long incomplete;
+    private CompletableFuture<Long> length = CompletableFuture.completedFuture(0L);
 
-    /** The latest revision whose events are in {@link #message}, or were sent. */
-    private long latest;
+    /** How many bytes of those events are still to be sent after the first part. */
+    private long left;
 
-    /** Whether the client has got only a part of a revision. */
-    private boolean isInParts;
+    private boolean awaitsMemory;
 
     /** The last revision of which the client has heard, behind which it begins the watch anew elsewhere. */
     private long heard;
@@ -51,7 +54,8 @@ final class WatchEvents {
     private boolean hasToldInInterval;
 
     /** @param watch is closed with this object */
-    WatchEvents(long id, WatchCreateRequest asked, AnswerHeaders headers, Watch watch) {
+    WatchEvents(long id, WatchCreateRequest asked, AnswerHeaders headers, Watch watch, MessageStream<?> stream) {
+        this.stream = stream;
         this.id = id;
         this.asked = asked;
         this.headers = headers;
@@ -70,7 +74,21 @@ final class WatchEvents {
 
     /** Whether the next message of the whole call must be one of this watch. */
     boolean isInParts() {
-        return isInParts;
+        return left > 0;
+    }
+
+    /** See {@link WatchCall#rest}. */
+    long rest() {
+        return isInParts() && !isFragmented() ? left : 0;
+    }
+
+    private boolean isFragmented() {
+        return asked.getFragment() && length.join() > MESSAGE_BYTES;
+    }
+
+    /** Whether {@link #next} has just returned null for lack of memory. The stream is then woken, and not {@code ready}. */
+    boolean awaitsMemory() {
+        return awaitsMemory;
     }
 
     /** The last revision of which the client has heard. */
@@ -85,53 +103,73 @@ final class WatchEvents {
      * @throws io.trivet.server.failure.FailureException when the watch has ended
      */
     @Nullable WatchResponse next(Runnable ready) {
-        while (true) {
-            if (incomplete > 0) {
-                if (bytes >= MESSAGE_BYTES && asked.getFragment()) {
-                    return taken(true);
+        List<Event> events = new ArrayList<>();
+        int bytes = 0;
+        long revision = 0;
+        awaitsMemory = false;
+        while (bytes == 0 || (watch.isBehind() && revision != longRevision)) {
+            int before = bytes;
+            Watch.Message next = watch.poll(ready, (set, more) -> admits(set, before, more, ready));
+            if (next == null) {
+                break;
+            } else if (next instanceof Watch.Changes changes) {
+                for (KeyChange change : changes.changes()) {
+                    int added = addEvents(change, events::add);
+                    bytes += added;
+                    revision = added > 0 ? change.revision() : revision;
                 }
-            } else if (isInParts || (bytes > 0 && (!watch.isBehind() || bytes + watch.nextBytes() > MESSAGE_BYTES))) {
-                return taken(false);
-            }
-            Watch.Message next = watch.poll(ready);
-            if (next instanceof Watch.Changes changes) {
-                changes.changes().forEach(this::add);
-                incomplete = changes.set().more() ? changes.set().revision() : 0;
-                if (bytes > MAX_BYTES) {
-                    throw tooLong(changes.set().revision());
-                }
-            } else if (next == null) {
-                if (incomplete > 0 && watch.reached() >= incomplete) { // the rest of it is about other keys
-                    incomplete = 0;
-                }
-                return incomplete == 0 && (bytes > 0 || isInParts) ? taken(false) : null;
             }
         }
+        if (isInParts() && (bytes == 0 ? watch.reached() >= longRevision : revision != longRevision)) {
+            throw changed();
+        }
+        return bytes == 0 ? null : message(events, bytes, revision);
     }
 
-    /** The client lists anew, as it does when the past is forgotten. */
-    private static FailureException tooLong(long revision) {
-        return new FailureException(new Failure.Compacted(
-                revision, "the changes of revision " + revision + " are too long for one message"));
+    /** @param before how many bytes the message has already */
+    private boolean admits(ChangeSet set, int before, int bytes, Runnable ready) {
+        if (before > 0) {
+            return !set.more() && before + bytes <= MESSAGE_BYTES && stream.hasRoom(before + bytes);
+        } else if (set.more() && set.revision() != longRevision && !isInParts()) {
+            longRevision = set.revision();
+            length = watch.measure(longRevision, change -> addEvents(change, event -> {}));
+            length.thenRun(ready);
+            return false;
+        }
+        boolean isMeasured = length.isDone();
+        awaitsMemory = isMeasured && !stream.reserve(bytes);
+        return isMeasured && !awaitsMemory;
     }
 
-    private WatchResponse taken(boolean isFragment) {
-        WatchResponse taken = message.setHeader(headers.at(latest))
-                .setWatchId(id)
-                .setFragment(isFragment)
-                .build();
-        message = WatchResponse.newBuilder();
-        bytes = 0;
-        isInParts = isFragment;
-        heard = Math.max(heard, isFragment ? latest - 1 : latest);
+    private WatchResponse message(List<Event> events, int bytes, long revision) {
+        WatchResponse.Builder message = WatchResponse.newBuilder().addAllEvents(events);
+        if (rest() == 0) {
+            message.setHeader(headers.at(revision)).setWatchId(id);
+        }
+        if (revision == longRevision) {
+            long unsent = isInParts() ? left : heard < revision ? length.join() : 0;
+            if (bytes > unsent) {
+                throw changed();
+            }
+            left = unsent - bytes;
+            message.setFragment(isInParts() && isFragmented());
+        }
+        heard = Math.max(heard, isInParts() ? revision - 1 : revision);
         hasToldInInterval = true;
-        return taken;
+        return message.build();
     }
 
-    private void add(KeyChange change) {
+    /** A lock can move to another lease without a new revision. The client resumes the watch. */
+    private static IllegalStateException changed() {
+        return new IllegalStateException("the events of a revision do not have the length that was measured");
+    }
+
+    /** Returns how many bytes the events of a change take in a message. Any thread. */
+    private int addEvents(KeyChange change, Consumer<Event> events) {
         if (!watch.keys().contains(change.key())) {
-            return;
+            return 0;
         }
+        int bytes = 0;
         boolean isRecreated = change.kind() == Kind.RECREATE;
         boolean isDeleted = isRecreated || !change.kind().leavesRecord();
         if (isDeleted && change.hasPrevious() && !asked.getFiltersList().contains(FilterType.NODELETE)) {
@@ -139,30 +177,29 @@ final class WatchEvents {
                     .setKey(UnsafeByteOperations.unsafeWrap(change.key()))
                     .setModRevision(change.revision())
                     .build();
-            add(change, Event.newBuilder().setType(EventType.DELETE).setKv(gone), true);
+            bytes += add(change, Event.newBuilder().setType(EventType.DELETE).setKv(gone), true, events);
         }
-        KeyRecord record = asked.getFiltersList().contains(FilterType.NOPUT) ? null : change.record();
+        RecordFields record = asked.getFiltersList().contains(FilterType.NOPUT) ? null : change.fields();
         if (record != null) {
-            add(change, Event.newBuilder().setKv(KeyValues.of(change.key(), record)), !isRecreated);
+            bytes += add(change, Event.newBuilder().setKv(KeyValues.of(change.key(), record)), !isRecreated, events);
         }
+        return bytes;
     }
 
     /** @param follows whether the record from before the change is the one from before the event */
-    private void add(KeyChange change, Event.Builder event, boolean follows) {
-        KeyRecord before = follows && asked.getPrevKv() ? change.previous() : null;
+    private int add(KeyChange change, Event.Builder event, boolean follows, Consumer<Event> events) {
+        RecordFields before = follows && asked.getPrevKv() ? change.previousFields() : null;
         if (before != null) {
             event.setPrevKv(KeyValues.of(change.key(), before));
         }
         Event whole = event.build();
-        message.addEvents(whole);
-        bytes += whole.getSerializedSize();
-        latest = change.revision();
+        events.accept(whole);
+        return CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, whole);
     }
 
     /** Whether the client has heard everything up to a revision, with which the watch had begun by then. */
     boolean hasTold(long revision) {
-        return bytes == 0
-                && incomplete == 0
+        return !isInParts()
                 && revision >= Math.max(watch.revision(), asked.getStartRevision())
                 && watch.reached() >= revision;
     }
@@ -182,7 +219,7 @@ final class WatchEvents {
     }
 
     void close() {
-        isInParts = false;
+        left = 0;
         watch.close();
     }
 }

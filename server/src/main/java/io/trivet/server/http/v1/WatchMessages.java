@@ -46,9 +46,9 @@ final class WatchMessages {
      *
      * @param ready as in {@link Watch#poll}
      */
-    byte @Nullable [] next(Runnable ready) {
+    byte @Nullable [] next(Runnable ready, Watch.Gate gate) {
         try {
-            Message message = watch.poll(ready);
+            Message message = watch.poll(ready, gate);
             return message == null ? rest() : of(message);
         } catch (FailureException e) {
             ended = true;

@@ -14,9 +14,6 @@ import org.xnio.XnioIoThread;
 
 /** Sends a watch to its client: the changes, and after a while without any how far the watch is. Runs on the connection's I/O thread. */
 final class WatchStream implements Sender.Source {
-    /** How soon to ask again for memory that others have. */
-    private static final Duration MEMORY_RETRY = Duration.ofMillis(50);
-
     /** How long the end of a watch waits for a client that has a part of a message. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
@@ -30,7 +27,7 @@ final class WatchStream implements Sender.Source {
     private final MessageSender sender;
 
     private boolean hasBegun;
-    private boolean awaitsMemory;
+
     private long sentAt;
 
     /** Set while there is nothing to send. */
@@ -71,7 +68,7 @@ final class WatchStream implements Sender.Source {
             hasBegun = true;
             return NOTHING; // the client gets the headers before there is a change
         }
-        byte[] next = changes();
+        byte[] next = messages.next(this::ready, (set, bytes) -> sender.reserve(bytes));
         if (next == null) {
             next = progress();
         }
@@ -79,21 +76,6 @@ final class WatchStream implements Sender.Source {
             sentAt = scheduler.nanoTime();
         }
         return next;
-    }
-
-    /** Null when there is nothing to tell, or no memory for it yet. */
-    private byte @Nullable [] changes() {
-        if (sender.reserveIfSpare(watch.nextBytes())) {
-            return messages.next(this::ready);
-        }
-        if (!awaitsMemory) {
-            awaitsMemory = true;
-            IoThreads.after(thread, MEMORY_RETRY, () -> {
-                awaitsMemory = false;
-                sender.wake();
-            });
-        }
-        return null;
     }
 
     /** There is something after there was nothing, or the watch has failed. Any thread. */

@@ -1,45 +1,60 @@
 package io.trivet.server.http.websocket;
 
+import com.google.common.primitives.Bytes;
 import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.Backlog;
 import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.BodyLimits;
+import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.server.transport.IoThreads;
+import io.trivet.statemachine.command.Entry;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.websockets.core.WebSocketCallback;
+import io.undertow.util.ImmediatePooledByteBuffer;
+import io.undertow.websockets.core.StreamSinkFrameChannel;
 import io.undertow.websockets.core.WebSocketChannel;
-import io.undertow.websockets.core.WebSockets;
+import io.undertow.websockets.core.WebSocketFrameType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.IoUtils;
-import org.xnio.XnioExecutor;
 
 /**
- * Makes a request's connection a WebSocket, and sends each line of a source as one frame of text, without its line break. The connection's write
- * timeout ends a client that reads nothing.
+ * Makes a request's connection a WebSocket, and sends each line of a source as one text message, without its line break. A line may come in
+ * parts, which become fragments if there is no memory to join them. The connection's write timeout ends a client that reads nothing.
  */
-public final class WebSocketSender extends Sender implements WebSocketCallback<Void> {
+public final class WebSocketSender extends Sender {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketSender.class);
 
     /** How long a client may take to close its side once the WebSocket is closed. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
-
-    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
 
     private final WebSocketReceiver receiver;
 
     /** Null until the handshake is over. */
     private @Nullable WebSocketChannel channel;
 
-    /** Set while a long message is sent. */
-    private XnioExecutor.@Nullable Key timer;
+    private final Backlog.Entry unread;
 
-    private boolean isSending;
+    /** The parts of a line of which nothing is sent yet. */
+    private final List<byte[]> gathered = new ArrayList<>();
+
+    /** The message that is being sent; null between two. */
+    private @Nullable StreamSinkFrameChannel message;
+
+    /** What is being sent of it; null when the next part is due. */
+    private @Nullable ByteBuffer part;
+
+    /** How much of it is known to be sent. */
+    private int counted;
+
+    private boolean isLastPart;
+    private boolean isOneFrame;
     private boolean isClosed;
 
     /**
@@ -55,6 +70,7 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
             int maxBytes,
             Consumer<ByteBuffer> received) {
         super(exchange, limits, source);
+        this.unread = backlog.new Entry(exchange, true, this::noteProgress, this::cutOff);
         this.receiver = new WebSocketReceiver(maxBytes, bodies, received, () -> cutOffAfter(FAREWELL));
     }
 
@@ -72,56 +88,95 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
     /** Sends one message. Before the next one it is the turn of the thread's other connections. */
     @Override
     protected void send() {
-        if (channel == null || channel.isCloseFrameSent() || isSending || isClosed) {
+        if (channel == null || channel.isCloseFrameSent() || isClosed) {
             return;
         }
         try {
-            byte[] line = source.hasEnded() ? null : source.next();
-            if (line != null && line.length > 0) {
-                isSending = true;
-                count(line);
-                ByteBuffer text = ByteBuffer.wrap(line, 0, line.length - 1);
-                if (hasReserved()) {
-                    follow(text, 0);
-                }
-                WebSockets.sendText(text, channel, this);
+            byte[] text = part != null || source.hasEnded() ? null : next();
+            if (text != null && text.length > 0) {
+                begin(channel, text);
+            }
+            if (message != null && part != null) {
+                write(message, part);
             } else if (source.hasEnded()) {
                 channel.sendClose(); // without a code, which Vitastor would take for a message
                 cutOffAfter(FAREWELL);
             }
         } catch (IOException | RuntimeException e) {
-            onError(channel, null, e);
+            LOG.debug("a WebSocket was cut off", e);
+            cutOff();
+        } finally {
+            endReservation();
         }
     }
 
-    /** Undertow tells only when a message is sent to its end. */
-    private void follow(ByteBuffer text, int before) {
-        timer = IoThreads.after(exchange.getIoThread(), PROGRESS_INTERVAL, () -> {
-            progressed(text.position() - before);
-            follow(text, text.position());
-        });
-    }
-
-    private void endMessage() {
-        if (timer != null) {
-            timer.remove();
-            timer = null;
+    /** Joins the parts of a line while there is memory for that. Returns null if there is nothing to send yet. */
+    private byte @Nullable [] next() {
+        byte[] text = source.next();
+        boolean endsLine = text != null && (text.length == 0 || text[text.length - 1] == '\n');
+        if (message != null || (gathered.isEmpty() && (text == null || endsLine))) {
+            return text;
+        } else if (text != null) {
+            gathered.add(text);
+            unread.sent(text.length); // the client is not to blame for this time
+            wake();
         }
-        giveBack();
+        int bytes = gathered.stream().mapToInt(one -> one.length).sum();
+
+        unread.hold(bytes);
+        if (!endsLine && !awaitsMemory() && hasRoom(bytes)) {
+            return null;
+        }
+        byte[] joined = Bytes.concat(gathered.toArray(byte[][]::new));
+        gathered.clear();
+        return joined;
     }
 
-    /** The socket has taken the message. */
-    @Override
-    public void complete(WebSocketChannel to, @Nullable Void ignored) {
-        isSending = false;
-        endMessage();
+    /** A whole line is one frame, as some clients cannot join fragments. */
+    private void begin(WebSocketChannel to, byte[] text) throws IOException {
+        boolean isFirst = message == null;
+        if (message == null) {
+            message = to.send(WebSocketFrameType.TEXT);
+            message.getWriteSetter().set(writable -> send());
+        }
+        isLastPart = text[text.length - 1] == '\n';
+        part = ByteBuffer.wrap(text, 0, text.length - (isLastPart ? 1 : 0));
+        counted = 0;
+        isOneFrame = isFirst && isLastPart;
+        if (isOneFrame && !message.send(new ImmediatePooledByteBuffer(part))) {
+            throw new IOException("the frame was refused");
+        }
+        unread.hold(text.length);
+    }
+
+    private void write(StreamSinkFrameChannel to, ByteBuffer text) throws IOException {
+        while (!isOneFrame && text.hasRemaining()) {
+            if (to.write(text) == 0) {
+                to.resumeWrites();
+                return;
+            }
+        }
+        if (isLastPart) {
+            to.shutdownWrites();
+            if (!to.flush()) {
+                to.resumeWrites();
+                return;
+            }
+            message = null;
+        }
+        to.suspendWrites();
+        part = null;
+        unread.hold(0);
         wake();
     }
 
-    @Override
-    public void onError(WebSocketChannel to, @Nullable Void ignored, Throwable failure) {
-        LOG.debug("a WebSocket was cut off", failure);
-        cutOff();
+    /** Undertow tells only when a frame is sent to its end. */
+    private void noteProgress() {
+        if (part != null) {
+            unread.sent(part.position() - counted);
+            counted = part.position();
+            ClientConnection.tryWrite(exchange);
+        }
     }
 
     @Override
@@ -132,7 +187,9 @@ public final class WebSocketSender extends Sender implements WebSocketCallback<V
     private void close() {
         isClosed = true;
         receiver.close();
-        endMessage();
+        part = null;
+        unread.hold(0);
+        cancelReservation();
         source.closed();
     }
 }

@@ -3,6 +3,7 @@ package io.trivet.server.service.usage;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.KeyValueService;
@@ -96,13 +97,18 @@ public final class UsageService implements AutoCloseable {
 
     private Usage read(UsageQuery query, Deadline deadline, WaitingClient client) {
         requireWanted(deadline, client); // the store may have been closed while it waited
+        Quota sorts = keys.memory().sorts();
+        long bytes = Math.max(sorts.limit() / 16, sorts.free() / 2);
+        sorts.take(bytes);
         try (HeldView view = store.hold()) {
-            Usage usage = view.usage(new UsageScan(query), () -> requireWanted(deadline, client));
+            Usage usage = view.usage(new UsageScan(query, bytes), () -> requireWanted(deadline, client));
             if (usage == null) {
                 throw FailureException.unavailable(
                         Cause.TOO_STALE, "this node has replaced its store with the leader's snapshot meanwhile");
             }
             return usage;
+        } finally {
+            sorts.giveBack(bytes);
         }
     }
 

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * dropped, and all watches read them from the store. Everything else belongs to one thread.
  */
 final class LiveChanges implements ChangeListener {
-    private static final long MAX_WAITING_BYTES = 16 << 20;
 
     /** A watch that is further behind reads the store. */
     private static final long MAX_REPLAYED = Watch.MAX_PENDING;
@@ -33,7 +32,8 @@ final class LiveChanges implements ChangeListener {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean dropped = new AtomicBoolean();
     private final WatchIndex index = new WatchIndex();
-    private final RecentChanges recent = new RecentChanges();
+    private final RecentChanges recent;
+    private final long maxWaitingBytes;
 
     /** Whether there is a watch. */
     private volatile boolean active;
@@ -43,9 +43,12 @@ final class LiveChanges implements ChangeListener {
 
     /**
      * @param newest the store's revision
+     * @param bytes the memory for changes
      * @param rewritten receives {@link #rewritten}, before any watch receives a later change
      */
-    LiveChanges(Scheduler scheduler, LongSupplier newest, StoreReads reads, LongConsumer rewritten) {
+    LiveChanges(Scheduler scheduler, LongSupplier newest, StoreReads reads, long bytes, LongConsumer rewritten) {
+        this.maxWaitingBytes = bytes / 8 * 5;
+        this.recent = new RecentChanges(bytes - maxWaitingBytes);
         this.rewritten = rewritten;
         this.thread = scheduler.pool("trivet-watches", 1);
         this.newest = newest;
@@ -61,8 +64,8 @@ final class LiveChanges implements ChangeListener {
         if (!active) {
             return;
         }
-        long bytes = changes.stream().mapToLong(KeyChange::bytes).sum();
-        if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES) {
+        long bytes = KeyChange.totalBytes(changes);
+        if (waitingBytes.addAndGet(bytes) > maxWaitingBytes) {
             waitingBytes.addAndGet(-bytes);
             replaced();
             return;
@@ -76,6 +79,12 @@ final class LiveChanges implements ChangeListener {
     @Override
     public boolean isAwaiting() {
         return active;
+    }
+
+    /** More are always dropped. */
+    @Override
+    public boolean needsPrevious(long bytes) {
+        return bytes <= maxWaitingBytes;
     }
 
     /** Changes were dropped, or came with another content of the store. */

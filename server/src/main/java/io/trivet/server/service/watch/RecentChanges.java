@@ -9,17 +9,21 @@ final class RecentChanges {
     /** More of one revision is read from the store, in parts. */
     static final int MAX_SET_BYTES = 2 << 20;
 
-    private static final int MAX_BYTES = 8 << 20;
     private static final int MAX_SETS = 10_000;
 
     private final Deque<ChangeSet> sets = new ArrayDeque<>();
+    private final long maxBytes;
     private long bytes;
+
+    RecentChanges(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /** Adds sets that are kept together, however long they are. */
     void add(List<ChangeSet> more) {
         sets.addAll(more);
         bytes += more.stream().mapToLong(ChangeSet::bytes).sum();
-        while (sets.size() > more.size() && (bytes > MAX_BYTES || sets.size() > MAX_SETS)) {
+        while (sets.size() > more.size() && (bytes > maxBytes || sets.size() > MAX_SETS)) {
             removeFirst();
         }
     }

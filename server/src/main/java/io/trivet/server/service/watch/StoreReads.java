@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
 final class StoreReads {
     private static final Logger LOG = LoggerFactory.getLogger(StoreReads.class);
     private static final int THREADS = 2;
+
+    /** Once a revision comes in parts, they are short: each stays in memory until its client has read it. */
+    private static final int PART_BYTES = 256 << 10;
+
     private static final int STATE_BYTES = 128 << 10;
     private static final int STATE_RECORDS = 1_000;
 
@@ -44,14 +48,23 @@ final class StoreReads {
     private final Executor threads;
 
     /** What was read and not polled yet is among them, unless a client is slow. */
-    private final RecentChanges pages = new RecentChanges();
+    private final RecentChanges pages;
+
+    private final RevisionSizes sizes;
 
     private final Set<Watch> waiting = new LinkedHashSet<>();
     private boolean reading;
 
-    StoreReads(Scheduler scheduler, KeyValueService keys) {
+    /** @param bytes the memory for pages */
+    StoreReads(Scheduler scheduler, KeyValueService keys, long bytes) {
+        this.pages = new RecentChanges(bytes);
         this.keys = keys;
         this.threads = scheduler.pool("trivet-watch-reads", THREADS);
+        this.sizes = new RevisionSizes(keys, threads);
+    }
+
+    RevisionSizes sizes() {
+        return sizes;
     }
 
     /** Has a watch get the changes from its position on. */
@@ -72,12 +85,16 @@ final class StoreReads {
         ChangePosition start = group(group);
         if (start != null) {
             try {
+                boolean continues = start.ordinal() > 0
+                        && group.all().stream()
+                                .allMatch(watch -> watch.hasPartOf(start.revision())
+                                        || !watch.position().equals(start));
                 ChangesRequest request = new ChangesRequest(
                         start.revision(),
                         start.ordinal(),
                         group::isWatched,
                         Watch.MAX_PENDING,
-                        RecentChanges.MAX_SET_BYTES);
+                        continues ? PART_BYTES : RecentChanges.MAX_SET_BYTES);
                 ChangesResult result = keys.view(view -> view.changes(request));
                 if (result instanceof ChangesResult.Page page) {
                     give(page, group);
@@ -165,7 +182,7 @@ final class StoreReads {
         });
     }
 
-    private static FailureException failure(Throwable cause) {
+    static FailureException failure(Throwable cause) {
         if (cause instanceof FailureException expected) {
             return expected;
         }

@@ -9,7 +9,9 @@ import io.trivet.statemachine.command.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +71,8 @@ public final class Watch implements AutoCloseable {
 
     /** The last revision that the client has heard of. */
     private long lastTold;
+
+    private long partlyTold;
 
     /** Whether what comes next has happened before the client had caught up. */
     private boolean isBehind;
@@ -137,10 +141,19 @@ public final class Watch implements AutoCloseable {
         return start.newest();
     }
 
-    /** How many bytes what {@link #poll} would return has, about; 0 when there is nothing. */
-    public synchronized int nextBytes() {
-        ChangeSet next = unlisted == null ? pending.peek() : page;
-        return next == null ? 0 : next.bytes();
+    /** Decides whether a client takes records now. Called with the watch's lock held; must not block. */
+    @FunctionalInterface
+    public interface Gate {
+        /** @param bytes how many the changes of the watched keys have, about */
+        boolean admits(ChangeSet set, int bytes);
+    }
+
+    /**
+     * Adds up the sizes of one revision's changes of the watched keys, on another thread. If they cannot be read, the watch fails, and the result
+     * never comes.
+     */
+    public CompletableFuture<Long> measure(long revision, ToLongFunction<KeyChange> size) {
+        return reads.sizes().measure(this, revision, size);
     }
 
     /**
@@ -149,7 +162,12 @@ public final class Watch implements AutoCloseable {
      * @param whenReady called once there is something after there was nothing, and when the watch fails; must not block
      * @throws FailureException when the watch has ended, because the next changes are compacted or the node cannot serve it any more
      */
-    public synchronized @Nullable Message poll(Runnable whenReady) {
+    public @Nullable Message poll(Runnable whenReady) {
+        return poll(whenReady, (set, bytes) -> true);
+    }
+
+    /** The same, but also null if the gate does not admit what comes next. The caller then polls again by itself. */
+    public synchronized @Nullable Message poll(Runnable whenReady, Gate gate) {
         ready = whenReady;
         Message next = greeting;
         greeting = null;
@@ -158,19 +176,23 @@ public final class Watch implements AutoCloseable {
         } else if (next != null) {
             return next;
         } else if (unlisted != null) {
-            return pollState(unlisted);
+            return pollState(unlisted, gate);
         }
-        return pollChanges();
+        return pollChanges(gate);
     }
 
-    private @Nullable Message pollChanges() {
+    private @Nullable Message pollChanges(Gate gate) {
         ChangeSet next = pending.peek();
         if (next == null ? reached() >= until() : next.revision() > until()) {
             return new WatchEnd(until());
         } else if (next != null) {
-            pending.remove();
             List<KeyChange> changes = next.changes();
             if (changes != null) {
+                if (!gate.admits(next, watchedBytes(changes))) {
+                    return null;
+                }
+                pending.remove();
+                partlyTold = next.more() ? next.revision() : 0;
                 lastTold = next.more() ? lastTold : next.revision();
                 backlog = Math.max(0, backlog - 1);
                 isBehind &= phase != Phase.LIVE || backlog > 0;
@@ -186,9 +208,25 @@ public final class Watch implements AutoCloseable {
         return null;
     }
 
-    private @Nullable Message pollState(List<KeyRange> left) {
+    private int watchedBytes(List<KeyChange> changes) {
+        int bytes = 0;
+        for (KeyChange change : changes) {
+            bytes += keys().contains(change.key()) ? change.bytes() : 0;
+        }
+        return bytes;
+    }
+
+    /** Whether the client has got the beginning of a revision, but not its end. */
+    synchronized boolean hasPartOf(long revision) {
+        return partlyTold == revision;
+    }
+
+    private @Nullable Message pollState(List<KeyRange> left, Gate gate) {
         ChangeSet next = page;
         List<KeyChange> records = next == null ? null : next.changes();
+        if (next != null && records != null && !gate.admits(next, next.bytes())) {
+            return null;
+        }
         page = null;
         if (records != null) {
             unlisted = behindPage;

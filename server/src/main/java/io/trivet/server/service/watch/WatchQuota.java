@@ -1,5 +1,6 @@
 package io.trivet.server.service.watch;
 
+import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 
@@ -13,20 +14,19 @@ public final class WatchQuota {
 
     private final int maxWatches;
     private final int maxOwned;
-    private final long maxBytes;
+    private final Quota memory;
 
     private int watches;
     private int owned;
-    private long bytes;
 
     /**
      * @param maxConnections of all clients. Watches leave a tenth of them to writes, and to probes of whether the node is ready
-     * @param maxBytes how much memory all watches may take while they wait
+     * @param memory what watches share with other open requests
      */
-    public WatchQuota(int maxWatches, int maxConnections, long maxBytes) {
+    public WatchQuota(int maxWatches, int maxConnections, Quota memory) {
         this.maxWatches = maxWatches;
         this.maxOwned = Math.max(1, maxConnections - maxConnections / 10);
-        this.maxBytes = maxBytes;
+        this.memory = memory;
     }
 
     /** @throws FailureException when there is no room for the watch */
@@ -35,7 +35,7 @@ public final class WatchQuota {
             throw overloaded("this node has as many watches as limits.max_watches allows");
         } else if (watcher.ownsConnection() && owned == maxOwned) {
             throw overloaded("watches have nine tenths of the connections that this node accepts");
-        } else if (bytes + bytes(keys) > maxBytes) {
+        } else if (!memory.hasSpare(bytes(keys))) {
             throw overloaded("watches take all the memory that this node has for them");
         }
         add(1, keys, watcher);
@@ -48,7 +48,7 @@ public final class WatchQuota {
     private void add(int count, WatchedKeys keys, Watcher watcher) {
         watches += count;
         owned += watcher.ownsConnection() ? count : 0;
-        bytes += count * bytes(keys);
+        memory.take(count * bytes(keys));
     }
 
     private static long bytes(WatchedKeys keys) {

@@ -24,6 +24,9 @@ public final class WatchService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchService.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
+    /** More would make no watch faster. */
+    private static final long MAX_CHANGE_BYTES = 32 << 20;
+
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final Store store;
@@ -72,8 +75,9 @@ public final class WatchService implements AutoCloseable {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.maxUntold = retained / 4;
         this.patience = patience;
-        this.reads = new StoreReads(scheduler, keys);
-        this.live = new LiveChanges(scheduler, store::revision, reads, this::rewritten);
+        long bytes = Math.min(MAX_CHANGE_BYTES, keys.memory().changeBytes());
+        this.reads = new StoreReads(scheduler, keys, bytes / 3);
+        this.live = new LiveChanges(scheduler, store::revision, reads, bytes - bytes / 3, this::rewritten);
         this.timer = scheduler.timer("trivet-watch-timer");
         this.checkedAt = scheduler.nanoTime();
         this.awakeSince = checkedAt;

@@ -46,13 +46,6 @@ class KeptPartsTest {
         assertEquals(List.of(), takeAll(slow));
     }
 
-    @Test
-    void when_theRowCacheTakesMostDirectMemory_then_theRestIsLeftToConnections() {
-        assertEquals(32 << 20, PartMemory.limit(512 << 20, 48 << 20));
-        assertEquals(1 << 20, PartMemory.limit(512 << 20, 504 << 20));
-        assertEquals(0, PartMemory.limit(512 << 20, 1 << 30));
-    }
-
     private KeptParts<Integer> keep(int... lengths) {
         KeptParts<Integer> kept = new KeptParts<>(memory, tasks::add);
         for (int length : lengths) {

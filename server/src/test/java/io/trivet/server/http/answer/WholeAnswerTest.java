@@ -1,11 +1,9 @@
 package io.trivet.server.http.answer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.testing.Poll;
 import io.undertow.Undertow;
 import io.undertow.server.HttpServerExchange;
@@ -19,10 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xnio.Options;
 
-/** Which clients are cut off when others need the memory. The test moves the clock. */
+/** Which clients are cut off when others need the memory.  */
 class WholeAnswerTest {
     private static final int MIB = 1 << 20;
 
@@ -58,23 +57,24 @@ class WholeAnswerTest {
     }
 
     @Test
-    void when_aClientIsSlowButReads_then_itGetsEverything() throws IOException {
-        for (int i = 0; i < 6; i++) {
-            client.getInputStream().skipNBytes(MIB);
-            scheduler.advance(TransferMemory.PATIENCE);
-            assertFalse(memory.hasRoom(MIB));
-            assertTrue(memory.hasRoom(20_000));
-        }
-        client.getInputStream().skipNBytes(MIB);
+    void when_aClientHasReadMostOfAResponse_then_thatMemoryIsFree() throws Exception {
+        client.getInputStream().skipNBytes(5 * MIB);
+
+        Poll.until(() -> {
+            System.gc();
+            return memory.used() <= BYTES / 2 && body.get() == null;
+        });
+        client.getInputStream().skipNBytes(2 * MIB);
     }
 
     @Test
-    void when_aClientStops_then_itIsCutOffOnceOthersNeedItsMemory() throws IOException {
+    @Tag("gate")
+    void when_aClientStops_then_itIsCutOffOnceOthersNeedItsMemory() throws Exception {
         client.getInputStream().skipNBytes(MIB);
-        do { // until the sockets' buffers are full too
-            scheduler.advance(TransferMemory.PATIENCE.plusMillis(1));
-            assertEquals(BYTES, memory.used());
-        } while (!memory.hasRoom(MIB));
+        Poll.until(() -> memory.used() == BYTES);
+
+        Poll.until(() -> memory.hasRoomForWrite(MIB));
+
         assertEquals(0, memory.used());
         assertTrue(rest() < BYTES - MIB);
     }
@@ -89,9 +89,10 @@ class WholeAnswerTest {
     }
 
     private void send(HttpServerExchange exchange) {
-        WholeAnswer answer = new WholeAnswer(exchange, new AnswerLimits(scheduler, memory, Duration.ofMinutes(1)));
+        WholeAnswer answer =
+                new WholeAnswer(exchange, new AnswerLimits(scheduler, memory, Duration.ofMinutes(1)), null);
         exchange.setResponseContentLength(BYTES);
-        assertTrue(answer.reserve(BYTES, false));
+
         byte[] bytes = new byte[BYTES];
         body = new WeakReference<>(bytes);
         answer.send(bytes);

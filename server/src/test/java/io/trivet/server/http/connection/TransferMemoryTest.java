@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.http.connection.TransferMemory.Share;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,22 @@ class TransferMemoryTest {
         assertNull(take(1, "small"));
         large.giveBack();
         assertNotNull(take(1, "small"));
+    }
+
+    @Test
+    void when_longTransfersFillTheirPart_then_shortOnesPass_andOnlyOneThatHasStoppedIsCutOff() {
+        TransferMemory large = new TransferMemory(scheduler, 8 << 20);
+        Share moving = large.tryTake(4 << 20, () -> cutOff.add("moving"));
+        assertNotNull(large.tryTake(0, () -> cutOff.add("empty")));
+        assertNotNull(large.tryTake(3 << 20, () -> cutOff.add("stopped")));
+        scheduler.advance(Duration.ofSeconds(9));
+        moving.progressed(128 << 10);
+
+        assertNull(large.tryTake(100_000, () -> {}));
+        assertNotNull(large.tryTake(6_000, () -> {}));
+        scheduler.advance(Duration.ofSeconds(9));
+        assertNotNull(large.tryTake(100_000, () -> {}));
+        assertEquals(List.of("stopped"), cutOff);
     }
 
     private Share take(long bytes, String name) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.auth.Authorizations;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.metrics.Metrics;
@@ -36,6 +37,7 @@ class EtcdWritesTest {
                     store,
                     Runnable::run,
                     1,
+                    MemoryBudget.ofHeap(512 << 20),
                     bytes -> true,
                     (message, cause) -> {},
                     new Metrics());

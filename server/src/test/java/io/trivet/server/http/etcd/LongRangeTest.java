@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.MemoryBudget;
+import io.trivet.server.config.Quota;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.answer.PartMemory;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
@@ -34,7 +37,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +61,7 @@ class LongRangeTest {
 
     private final Random random = new Random(1);
     private final List<String> halts = new ArrayList<>();
+    private final MemoryBudget budget = MemoryBudget.ofHeap(512 << 20);
     private Store store;
     private AppliedLog log;
     private ListService lists;
@@ -73,6 +79,7 @@ class LongRangeTest {
                 store,
                 Runnable::run,
                 10,
+                budget,
                 bytes -> true,
                 (message, cause) -> halts.add(message),
                 new Metrics());
@@ -183,6 +190,29 @@ class LongRangeTest {
             all.writeBytes(rest(parts));
             assertArrayEquals(expected, all.toByteArray());
         }
+    }
+
+    @Test
+    void when_aRangeIsSorted_then_itComesInParts_andOnlyItsKeysAreKept() {
+        List<KeyValue> all = decode(rest(parts(ALL, memory(0)))).getKvsList();
+        Map<RangeRequest.SortTarget, Comparator<KeyValue>> orders = Map.of(
+                RangeRequest.SortTarget.MOD, Comparator.comparingLong(KeyValue::getModRevision),
+                RangeRequest.SortTarget.VALUE,
+                        Comparator.comparing(KeyValue::getValue, ByteString.unsignedLexicographicalComparator()));
+        Quota sorts = budget.sorts();
+        orders.forEach((target, order) -> {
+            Body.Parts parts = parts(
+                    ALL.toBuilder().setSortTarget(target).setLimit(RECORDS - 1).build(), memory(SOME));
+
+            assertTrue(parts.next().length < 2 * Body.Parts.BYTES);
+            assertTrue(sorts.limit() - sorts.free() < RECORDS * 100);
+            assertTrue(parts.back());
+            RangeResponse sorted = decode(rest(parts));
+            assertEquals(all.stream().sorted(order).limit(RECORDS - 1).toList(), sorted.getKvsList());
+            assertEquals(RECORDS, sorted.getCount());
+            assertTrue(sorted.getMore());
+            assertEquals(sorts.limit(), sorts.free());
+        });
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.AppliedLog;
@@ -62,6 +63,7 @@ class UsageServiceTest {
                 store,
                 Runnable::run,
                 100,
+                MemoryBudget.ofHeap(512 << 20),
                 bytes -> true,
                 (why, cause) -> halts.add(why),
                 new Metrics());

@@ -3,6 +3,7 @@ package io.trivet.server.service.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trivet.server.config.Quota;
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.command.KeyRange;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class WatchQuotaTest {
     private static final Watcher OWNING = new Watcher(() -> true, true);
     private static final Watcher SHARING = new Watcher(() -> true, false);
 
-    private final WatchQuota quota = new WatchQuota(100, 10, 400_000);
+    private final WatchQuota quota = new WatchQuota(100, 10, new Quota(400_000 * 8 / 7));
 
     private int fill(WatchedKeys keys, Watcher watcher) {
         int taken = 0;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.MemoryBudget;
+import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
@@ -132,6 +134,7 @@ class WatchServiceTest {
                 store,
                 Runnable::run,
                 100,
+                MemoryBudget.ofHeap(512 << 20),
                 bytes -> true,
                 (message, cause) -> {},
                 metrics);
@@ -139,7 +142,7 @@ class WatchServiceTest {
                 SystemScheduler.INSTANCE,
                 keys,
                 store,
-                new WatchQuota(100, 100, Long.MAX_VALUE),
+                new WatchQuota(100, 100, new Quota(Long.MAX_VALUE)),
                 1_000,
                 Duration.ofDays(1),
                 metrics);
@@ -331,10 +334,11 @@ class WatchServiceTest {
                 store,
                 Runnable::run,
                 100,
+                MemoryBudget.ofHeap(512 << 20),
                 bytes -> true,
                 failing,
                 new Metrics());
-        StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys);
+        StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys, 8 << 20);
         WatchRequest request =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 9);
         store.close();
@@ -344,7 +348,7 @@ class WatchServiceTest {
                     i,
                     request,
                     WatchStart.of(request, 1, 0, 1),
-                    new LiveChanges(SystemScheduler.INSTANCE, () -> 1, reads, rewritten -> {}),
+                    new LiveChanges(SystemScheduler.INSTANCE, () -> 1, reads, 8 << 20, rewritten -> {}),
                     reads,
                     gone -> {});
             assertNull(watch.poll(ready::release));

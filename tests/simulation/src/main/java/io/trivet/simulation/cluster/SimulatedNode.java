@@ -1,6 +1,8 @@
 package io.trivet.simulation.cluster;
 
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.server.service.Expiry;
@@ -51,6 +53,7 @@ public record SimulatedNode(
                 store,
                 workers,
                 MOST,
+                MemoryBudget.ofHeap(512 << 20),
                 bytes -> true,
                 (message, cause) -> {
                     throw new IllegalStateException(message, cause);
@@ -66,7 +69,7 @@ public record SimulatedNode(
                 scheduler,
                 keys,
                 store,
-                new WatchQuota(MOST, MOST, Long.MAX_VALUE),
+                new WatchQuota(MOST, MOST, new Quota(Long.MAX_VALUE)),
                 RETENTION.revisions(),
                 Duration.ofSeconds(11),
                 METRICS);

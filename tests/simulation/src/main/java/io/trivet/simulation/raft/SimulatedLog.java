@@ -92,7 +92,15 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         this.sender = new SimulatedSender(scheduler, network, member, logs, store, clock, wallMillis);
         this.level = new ClusterLevel(scheduler, store, leadership, this::members, sender);
         this.writes = new WriteQueue(
-                scheduler, timer, sender, leadership, level, METRICS, MOST_WRITES, RaftMember.ELECTION_TIMEOUT);
+                scheduler,
+                timer,
+                sender,
+                leadership,
+                level,
+                METRICS,
+                MOST_WRITES,
+                Integer.MAX_VALUE,
+                RaftMember.ELECTION_TIMEOUT);
         leadership.onSuccession(writes::leaderChanged);
     }
 

@@ -7,6 +7,7 @@ import io.trivet.etcd.MemberListRequest;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.SnapshotRequest;
 import io.trivet.etcd.StatusRequest;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.connection.BodyLimits;
@@ -27,8 +28,6 @@ import java.util.function.BiFunction;
 /** Collects the methods of etcd's API, each at its address over gRPC and at those of the JSON gateway. */
 public final class EtcdMethods {
     private static final Map<String, String> OK = GrpcMessages.trailers(GrpcStatus.OK);
-
-    private static final long MAX_JSON_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
     /** How much longer a message may be as JSON. */
     private static final int GATEWAY_FACTOR = 2;
@@ -52,6 +51,7 @@ public final class EtcdMethods {
 
     private final AnswerLimits streams;
     private final BodyLimits bodies;
+    private final long maxJsonBytes;
     private final CallMetrics metrics;
     private final List<EtcdMethod> all = new ArrayList<>();
 
@@ -59,7 +59,8 @@ public final class EtcdMethods {
      * @param streams for calls that last
      * @param bodies for their clients' messages
      */
-    public EtcdMethods(AnswerLimits streams, BodyLimits bodies, CallMetrics metrics) {
+    public EtcdMethods(AnswerLimits streams, BodyLimits bodies, MemoryBudget memory, CallMetrics metrics) {
+        this.maxJsonBytes = memory.resultBytes() / 2;
         this.bodies = bodies;
         this.streams = streams;
         this.metrics = metrics;
@@ -82,7 +83,7 @@ public final class EtcdMethods {
                 (request, message) -> call.answer(request, message).thenApply(EtcdMethods::overGrpc),
                 // A write is done, and its answer is short enough.
                 (request, message) -> call.answer(request, message)
-                        .thenApply(answer -> signature.isWrite() ? text(answer) : inJson(answer)));
+                        .thenApply(answer -> signature.isWrite() ? inJson(answer) : inJsonIfShort(answer)));
     }
 
     /**
@@ -135,14 +136,14 @@ public final class EtcdMethods {
     }
 
     /** An answer as JSON. The text takes several times as much memory as the message. */
-    public static Response inJson(Message answer) {
-        if (answer.getSerializedSize() > MAX_JSON_BYTES) {
+    private Response inJsonIfShort(Message answer) {
+        if (answer.getSerializedSize() > maxJsonBytes) {
             throw EtcdErrors.TOO_LONG_FOR_JSON.exception();
         }
-        return text(answer);
+        return inJson(answer);
     }
 
-    private static Response text(Message answer) {
+    public static Response inJson(Message answer) {
         byte[] line = (GatewayJson.text(answer) + "\n").getBytes(StandardCharsets.UTF_8);
         return new Response(200, Map.of(), Json.MEDIA_TYPE, line);
     }

@@ -1,16 +1,21 @@
 package io.trivet.server.http.etcd.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.Message;
 import io.trivet.server.http.message.Json;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.StatusCodes;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /** Messages as etcd's gateway writes them: each is a line of JSON. The client's messages come whole: as its body, or over a WebSocket. */
 final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
     private static final byte[] NOTHING = {};
+
+    /** What follows the last element of a message's last field. */
+    private static final String END = "]}}\n";
 
     private final Q prototype;
 
@@ -27,8 +32,14 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
     }
 
     @Override
-    public byte[] encode(Message message) {
-        return GatewayJson.streamed(message);
+    public byte[] encode(Message part, boolean isFirst, long rest) {
+        byte[] line = GatewayJson.streamed(part);
+        if (isFirst && rest == 0) {
+            return line;
+        }
+        int start = isFirst ? 0 : Bytes.indexOf(line, (byte) '[');
+        line[start] = isFirst ? line[start] : (byte) ',';
+        return Arrays.copyOfRange(line, start, line.length - (rest == 0 ? 0 : END.length()));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.message.PercentEncoding;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.util.Headers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,8 +27,13 @@ public final class GrpcMessages {
     private GrpcMessages() {}
 
     public static byte[] encode(Message message) {
+        return encode(message, 0);
+    }
+
+    /** The beginning of a message that has so many more bytes. */
+    static byte[] encode(Message message, long rest) {
         int size = message.getSerializedSize();
-        byte[] bytes = begin(size, size);
+        byte[] bytes = begin(Math.toIntExact(size + rest), size);
         try {
             message.writeTo(CodedOutputStream.newInstance(bytes, HEADER_BYTES, size));
         } catch (IOException e) {
@@ -46,6 +52,14 @@ public final class GrpcMessages {
         byte[] bytes = new byte[HEADER_BYTES + room];
         ByteBuffer.wrap(bytes).putInt(1, length);
         return bytes;
+    }
+
+    /** The length of a request's body by its first bytes; negative if it is not gRPC, or they do not tell. */
+    public static long announcedBytes(HttpServerExchange exchange, byte[] first) {
+        String type = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
+        return type != null && type.startsWith(MEDIA_TYPE) && first.length >= HEADER_BYTES
+                ? HEADER_BYTES + Integer.toUnsignedLong(ByteBuffer.wrap(first).getInt(1))
+                : -1;
     }
 
     /**

@@ -79,8 +79,8 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
     }
 
     @Override
-    public byte[] encode(Message sent) {
-        return GrpcMessages.encode(sent);
+    public byte[] encode(Message part, boolean isFirst, long rest) {
+        return isFirst ? GrpcMessages.encode(part, rest) : part.toByteArray();
     }
 
     @Override

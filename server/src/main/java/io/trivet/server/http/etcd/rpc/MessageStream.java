@@ -51,6 +51,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     private final StreamedCall<Q> call;
 
     private @Nullable GrpcStatus status;
+    private boolean isWithinMessage;
     private boolean hasEnded;
     private boolean isClosed;
 
@@ -128,6 +129,21 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
                 end(EtcdErrors.status(e, true));
             }
         });
+    }
+
+    /** See {@link Sender#reserve}. */
+    public boolean reserve(int bytes) {
+        return sender.reserve(bytes);
+    }
+
+    /** See {@link Sender#awaitsMemory}. */
+    public boolean awaitsMemory() {
+        return sender.awaitsMemory();
+    }
+
+    /** See {@link Sender#hasRoom}. */
+    public boolean hasRoom(int bytes) {
+        return sender.hasRoom(bytes);
     }
 
     /** Says that there is something to send. */
@@ -230,13 +246,13 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     public byte @Nullable [] next() {
         Message next = status == null ? call.next() : null;
         if (next != null) {
-            if (sender.reserve(next.getSerializedSize())) {
-                return format.encode(next);
-            }
-            status = EtcdErrors.TOO_MANY_PENDING; // the client has taken nothing of it, and asks anew
-        }
-        if (status == null) {
+            boolean isFirst = !isWithinMessage;
+            isWithinMessage = call.rest() > 0;
+            return format.encode(next, isFirst, call.rest());
+        } else if (status == null) {
             return null;
+        } else if (isWithinMessage) {
+            throw status.exception(); // the sender cuts the call off, so no client takes a part for the whole
         }
         hasEnded = true;
         CallMetrics.endsWith(exchange, status);

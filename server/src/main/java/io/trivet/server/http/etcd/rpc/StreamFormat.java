@@ -23,7 +23,12 @@ interface StreamFormat<Q extends Message> {
     /** Forgets that message. */
     default void discard() {}
 
-    byte[] encode(Message message);
+    /**
+     * Encodes a message, or a part of one.
+     *
+     * @param rest as in {@link StreamedCall#rest}
+     */
+    byte[] encode(Message part, boolean isFirst, long rest);
 
     /** The end of the call: bytes behind the last message, or none where the exchange carries the status otherwise. */
     byte[] end(HttpServerExchange exchange, GrpcStatus status);

@@ -21,9 +21,17 @@ public interface StreamedCall<Q extends Message> {
 
     /**
      * What to send next; null when there is nothing yet. The call wakes the stream by {@link MessageStream#wake} once there is something. Asked for only when
-     * the client has taken everything before.
+     * the client has taken everything before. A message that may be long needs {@link MessageStream#reserve} first.
      */
     @Nullable Message next();
+
+    /**
+     * How many bytes of the last message are still to come; 0 if it is whole. {@link #next} then returns them in parts. Each has only further elements
+     * of the message's last field.
+     */
+    default long rest() {
+        return 0;
+    }
 
     /** The call is over, ended by the client or by this node: gives back what it holds. Called once. */
     void closed();

@@ -1,0 +1,123 @@
+package io.trivet.server.config;
+
+import java.util.Optional;
+
+/**
+ * Divides a node's heap among all parts whose memory grows with the load. No other class asks how large the heap is. An idle node and the Raft
+ * log come first. The rest is split by the percentages below, which add up to 100. Thread-safe.
+ */
+public final class MemoryBudget {
+    /** What a client's connection takes of {@link #openRequests}. */
+    public static final long CONNECTION_BYTES = 4 << 10;
+
+    private static final long MIB = 1 << 20;
+
+    /** What an idle node needs, with space for the collector. */
+    private static final long BASE_BYTES = 32 * MIB;
+
+    /** Counts three times: for request bodies, for the commands that are decoded from them, and for responses. */
+    private static final int TRANSFERS = 15;
+
+    private static final int OPEN_REQUESTS = 40;
+
+    /** Is a part of {@link #OPEN_REQUESTS}. */
+    private static final int SORTS = 15;
+
+    private static final int RESULTS = 7;
+    private static final int CHANGES = 7;
+    private static final int CACHE_INDEX = 1;
+
+    private final long heap;
+    private final long direct;
+    private final long maxInflightBytes;
+    private final Quota openRequests;
+    private final Quota sorts;
+
+    /**
+     * @param heap in bytes
+     * @param direct how much direct memory the row cache leaves
+     * @param maxInflightBytes {@code limits.max_inflight_bytes}
+     */
+    MemoryBudget(long heap, long direct, long maxInflightBytes) {
+        this.heap = heap;
+        this.direct = direct;
+        this.maxInflightBytes = maxInflightBytes;
+        this.openRequests = new Quota(share(OPEN_REQUESTS));
+        this.sorts = openRequests.part(share(SORTS));
+    }
+
+    /** For a node that has this JVM to itself. */
+    public static MemoryBudget of(NodeConfig config) {
+        long heap = Runtime.getRuntime().maxMemory();
+        long direct = Math.max(0, DirectMemory.limit(heap) - config.storage().rowCacheBytes());
+        return new MemoryBudget(heap, direct, config.limits().maxInflightBytes());
+    }
+
+    /** For so many bytes of heap, and as much direct memory. */
+    public static MemoryBudget ofHeap(long bytes) {
+        return new MemoryBudget(bytes, bytes, Long.MAX_VALUE);
+    }
+
+    private long share(int percent) {
+        return (heap - Math.min(BASE_BYTES, heap / 3) - raftLogBytes()) / 100 * percent;
+    }
+
+    /** For log entries that are not applied yet. */
+    public long raftLogBytes() {
+        return Math.min(Math.max(16 * MIB, heap / 16), Math.min(256 * MIB, heap / 4));
+    }
+
+    /** For request bodies. Unread responses get as much, and so do the writes that wait for the log. */
+    public long transferBytes() {
+        return Math.min(maxInflightBytes, share(TRANSFERS));
+    }
+
+    /** For connections, watches, requests in progress, and cancelled ones that Undertow still remembers. */
+    public Quota openRequests() {
+        return openRequests;
+    }
+
+    /** The part of that which sorted ranges and usage scans may take. */
+    public Quota sorts() {
+        return sorts;
+    }
+
+    /** Connections leave half of their share to the requests on them. */
+    public int maxConnections() {
+        return (int) Math.min(Integer.MAX_VALUE, openRequests.limit() / 2 / CONNECTION_BYTES);
+    }
+
+    /** For large results, until they are encoded as responses. */
+    public long resultBytes() {
+        return share(RESULTS);
+    }
+
+    /** For the changes that watches have not taken yet. */
+    public long changeBytes() {
+        return share(CHANGES);
+    }
+
+    /** The most direct memory for the value cache, whose index takes a 64th of that in the heap. Connections need most direct memory. */
+    public long valueCacheBytes() {
+        return Math.min(direct / 6, 64 * share(CACHE_INDEX));
+    }
+
+    /** Direct memory for the parts of long ranges. */
+    public long keptPartBytes() {
+        return Math.min(maxInflightBytes, Math.min(heap / 16, direct / 8));
+    }
+
+    /** Why {@code limits.max_inflight_bytes} does not apply in full; empty if it does. */
+    public Optional<String> shortfall() {
+        if (transferBytes() == maxInflightBytes) {
+            return Optional.empty();
+        }
+        long needed = Math.max(128, maxInflightBytes * 7 / MIB + 64);
+        while (ofHeap(needed * MIB / 30 * 29).transferBytes() < maxInflightBytes) { // a survivor space stays empty
+            needed += 64;
+        }
+        return Optional.of("limits.max_inflight_bytes is " + maxInflightBytes / MIB + " MiB, but a heap of "
+                + heap / MIB + " MiB allows only " + transferBytes() / MIB + " MiB; for all of it, add -Xmx" + needed
+                + "m to TRIVET_JAVA_OPTS");
+    }
+}
