@@ -66,7 +66,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The calls of etcd's gRPC API, by the names that scripts use: {@code Range}, {@code LeaseGrant}. */
-final class Rpc {
+public final class Rpc {
 
     private static final Map<String, MethodDescriptor<Message, Message>> CALLS = new HashMap<>();
 
@@ -124,7 +124,7 @@ final class Rpc {
 
     private Rpc() {}
 
-    static MethodDescriptor<Message, Message> named(String name) {
+    public static MethodDescriptor<Message, Message> named(String name) {
         MethodDescriptor<Message, Message> call = CALLS.get(name);
         if (call == null) {
             throw new IllegalArgumentException("no call " + name);
@@ -133,7 +133,7 @@ final class Rpc {
     }
 
     /** The request of a call, from protobuf's text format. */
-    static Message request(String name, String text) {
+    public static Message request(String name, String text) {
         PrototypeMarshaller<Message> marshaller =
                 (PrototypeMarshaller<Message>) named(name).getRequestMarshaller();
         Message.Builder request = marshaller.getMessagePrototype().newBuilderForType();

@@ -1,0 +1,173 @@
+package io.trivet.bench.crowd;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.trivet.bench.etcd.Rpc;
+import io.trivet.testing.Poll;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/** The connections and threads of many clients of one node. It repeats what the node refuses as the manual says, and counts that. */
+final class Crowd implements AutoCloseable {
+    /** Only a client that is never served waits so long. */
+    static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** Of calls and streams over gRPC, which etcd would have served. */
+    final AtomicInteger etcdRefusals = new AtomicInteger();
+
+    final AtomicInteger httpRefusals = new AtomicInteger();
+
+    private final URI node;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final SlowLink slow;
+    private final Queue<ManagedChannel> open = new ConcurrentLinkedQueue<>();
+
+    /** What one of several clients does. */
+    interface Client {
+        void run(int number) throws Exception;
+    }
+
+    /** A response whose body is still to be read. */
+    record Reply(int status, InputStream body) {
+        boolean isRefused() {
+            return status == 503 || status == 429;
+        }
+
+        /** Reads all of the body, and returns its length. */
+        long drain() throws IOException {
+            try (body) {
+                return body.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+
+    Crowd(URI node) throws IOException {
+        this.node = node;
+        this.slow = new SlowLink(node, threads);
+    }
+
+    /** Runs clients, each on a thread. The result fails as soon as one does. */
+    CompletableFuture<Void> start(int count, Client client) {
+        CompletableFuture<Void> all = new CompletableFuture<>();
+        AtomicInteger left = new AtomicInteger(count);
+        IntStream.range(0, count)
+                .forEach(number -> threads.execute(() -> {
+                    try {
+                        client.run(number);
+                        if (left.decrementAndGet() == 0) {
+                            all.complete(null);
+                        }
+                    } catch (Exception | AssertionError e) {
+                        all.completeExceptionally(e);
+                    }
+                }));
+        return all.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    void run(int count, Client client) {
+        start(count, client).join();
+    }
+
+    ManagedChannel connect(boolean isSlow) {
+        URI to = isSlow ? slow.address() : node;
+        ManagedChannel channel = ManagedChannelBuilder.forAddress(to.getHost(), to.getPort())
+                .usePlaintext()
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .build();
+        open.add(channel);
+        return channel;
+    }
+
+    /** @param request in protobuf's text format */
+    Message call(ManagedChannel channel, String method, String request) {
+        return call(channel, method, Rpc.request(method, request));
+    }
+
+    Message call(ManagedChannel channel, String method, Message request) {
+        while (true) {
+            try {
+                return ClientCalls.blockingUnaryCall(
+                        channel,
+                        Rpc.named(method),
+                        CallOptions.DEFAULT.withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS),
+                        request);
+            } catch (StatusRuntimeException e) {
+                if (!isRefusal(e.getStatus())) {
+                    throw e;
+                }
+                etcdRefusals.incrementAndGet();
+                Poll.pause(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    static boolean isRefusal(Status status) {
+        return String.valueOf(status.getDescription()).contains("too many requests");
+    }
+
+    /** Sends a request until it is not refused. */
+    Reply send(boolean isSlow, String method, String target, byte[] body) throws IOException {
+        while (true) {
+            Reply reply = sendOnce(isSlow, method, target, body);
+            if (!reply.isRefused()) {
+                return reply;
+            }
+            Poll.pause(Duration.ofSeconds(1));
+        }
+    }
+
+    /** Each request has a connection of its own, and a timeout that leaves the machine's speed out of the test. */
+    Reply sendOnce(boolean isSlow, String method, String target, byte[] body) throws IOException {
+        URI uri = (isSlow ? slow.address() : node).resolve(target + (target.contains("?") ? "&" : "?") + "timeout=30s");
+        HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
+        http.setRequestMethod(method);
+        http.setRequestProperty("Accept", "application/x-ndjson");
+        http.setRequestProperty("Connection", "close");
+        if (body.length > 0) {
+            http.setRequestProperty("Content-Type", "application/json");
+            http.setDoOutput(true);
+            http.setFixedLengthStreamingMode(body.length);
+            http.getOutputStream().write(body);
+        }
+        int status = http.getResponseCode();
+        InputStream content = status < 400 ? http.getInputStream() : http.getErrorStream();
+        if (status >= 429) {
+            try (content) {
+                String problem = new String(content.readAllBytes(), StandardCharsets.UTF_8);
+                assertTrue(
+                        status <= 503 && problem.contains(status == 429 ? "backup_running" : "overloaded"),
+                        target + ": " + problem);
+            }
+            httpRefusals.incrementAndGet();
+            return new Reply(status, InputStream.nullInputStream());
+        }
+        return new Reply(status, content);
+    }
+
+    @Override
+    public void close() throws IOException {
+        threads.shutdownNow();
+        open.forEach(ManagedChannel::shutdownNow);
+        slow.close();
+    }
+}
