@@ -85,7 +85,8 @@ public final class KeyValueService {
         this.reads = new Semaphore(maxReads);
         this.memory = memory;
         this.large = new LargeReads(scheduler, memory.resultBytes() / 2);
-        this.returning = new ReturningWrites(scheduler, this::readNow, workers, memory.resultBytes() / 2, hasRoom);
+        this.returning = new ReturningWrites(
+                scheduler, this::readNow, workers, large.threads(), memory.resultBytes() / 2, hasRoom);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }
@@ -93,7 +94,7 @@ public final class KeyValueService {
     /**
      * Has a write committed and applied.
      *
-     * @param thread as in {@link ReplicatedLog#propose}; the future completes there
+     * @param thread as in {@link ReplicatedLog#propose}; the future completes there, unless the outcome has large records
      * @return its outcome, also when it was refused
      */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {

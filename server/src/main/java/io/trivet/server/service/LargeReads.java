@@ -46,4 +46,9 @@ final class LargeReads {
                     threads);
         }
     }
+
+    /** For other work on large results. */
+    Executor threads() {
+        return threads;
+    }
 }

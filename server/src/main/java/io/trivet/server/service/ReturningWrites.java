@@ -43,12 +43,14 @@ final class ReturningWrites {
 
     private final Function<Command.Transaction, Outcome> store;
     private final Executor workers;
+    private final Executor large;
     private final LongPredicate hasRoom;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int turns;
 
     /**
      * @param store does a transaction that only reads, on a worker
+     * @param large completes large results. While an I/O thread encoded one after the other, it would read no request
      * @param bytes the memory for results
      * @param hasRoom whether a response of so many bytes would get memory now
      */
@@ -56,12 +58,14 @@ final class ReturningWrites {
             Scheduler scheduler,
             Function<Command.Transaction, Outcome> store,
             Executor workers,
+            Executor large,
             long bytes,
             LongPredicate hasRoom) {
         this.scheduler = scheduler;
         this.maxTurns = Math.max(2, Math.min(32, bytes / RESULT_BYTES));
         this.store = store;
         this.workers = workers;
+        this.large = large;
         this.hasRoom = hasRoom;
     }
 
@@ -136,7 +140,9 @@ final class ReturningWrites {
         if (deadline.hasPassed()) {
             throw FailureException.unavailable(Cause.OVERLOADED, FailureException.UNREAD_RESPONSES);
         } else if (hasRoom.test(bytes * turns())) {
-            return propose.get();
+            return bytes > LargeReads.SMALL_BYTES
+                    ? propose.get().thenApplyAsync(Function.identity(), large)
+                    : propose.get();
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
         Deadline.after(RETRY, scheduler).then(() -> Threads.execute(thread, () -> pause.complete(null)));

@@ -21,8 +21,8 @@ public final class TransferMemory {
 
     private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
-    /** The time of a transfer begins anew after so many bytes: 64 KiB for each second of {@link #PATIENCE}. */
-    private static final int PROGRESS_BYTES = 128 << 10;
+    /** The time of a transfer begins anew after so many bytes: what a stream of HTTP/2 may send in one round trip. */
+    private static final int PROGRESS_BYTES = 32 << 10;
 
     /** Longer transfers leave an eighth of the limit to these. */
     private static final int SHORT_BYTES = 64 << 10;

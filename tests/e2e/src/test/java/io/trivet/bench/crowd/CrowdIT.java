@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Groups of honest clients use a cluster at the same time. A seed draws their sizes, nodes and starts. No node exits, each client is served or refused
- * as the manual says, and the nodes hold nothing afterwards. {@code -Dcrowd.seed} repeats a draw, and {@code -Dcrowd.groups} selects groups.
+ * as the manual says, and the nodes hold nothing afterwards. {@code -Dtrivet.seed} repeats a draw, and {@code -Dtrivet.groups} selects groups.
  */
 @Isolated
 class CrowdIT {
     private static final int DEFAULT_HEAP = 512;
     private static final List<String> GROUPS =
-            List.of(System.getProperty("crowd.groups", String.join(",", Group.KINDS.keySet()))
+            List.of(System.getProperty("trivet.groups", String.join(",", Group.KINDS.keySet()))
                     .split(",", -1));
 
     @Test
@@ -51,7 +51,7 @@ class CrowdIT {
 
     /** Sizes are drawn from a range, and capped at 1. */
     private static void run(int heapMib, long usualSeed, double least, double most) throws IOException {
-        long seed = Long.getLong("crowd.seed", usualSeed);
+        long seed = Long.getLong("trivet.seed", usualSeed);
         ClusterSpec spec = ClusterSpec.of("crowd", 3)
                 .steady()
                 .with("storage.row_cache", "48MiB")
