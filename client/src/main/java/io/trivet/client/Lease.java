@@ -1,17 +1,22 @@
 package io.trivet.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
+import io.trivet.client.http.LeasedLocks;
 import io.trivet.client.http.Renewal;
+import io.trivet.client.http.Tenure;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A time that many records share. The client keeps it alive until it is closed, or this process ends; then all its records are deleted at
+ * One TTL for many records and locks. The client renews it until it is closed, or this process exits. Then all its records are deleted in
  * one revision.
  *
  * <pre>{@code
@@ -25,12 +30,15 @@ public final class Lease implements AutoCloseable {
 
     private final Transport transport;
     private final String id;
-    private final Renewal renewal;
+    private final Tenure tenure;
+    private final LeasedLocks locks;
 
     private Lease(Transport transport, String id, Duration ttl, long sentNanos) {
         this.transport = transport;
         this.id = id;
-        this.renewal = new Renewal(transport, ttl, sentNanos, this::renew);
+        this.tenure = new Tenure(transport, ttl, sentNanos);
+        this.locks = new LeasedLocks(transport, tenure, new LockRequests());
+        Renewal.start(transport, tenure, this::keepalive, locks::check);
     }
 
     static CompletableFuture<Lease> grant(Transport transport, Duration ttl, Duration timeout) {
@@ -43,7 +51,8 @@ public final class Lease implements AutoCloseable {
         granted.whenComplete((lease, failure) -> {
             if (failure instanceof CancellationException || failure instanceof OutcomeUnknownException) {
                 asking.cancel(false);
-                transport.giveBack(call, answer -> answer.status() == 201 ? end(id(answer), timeout) : null);
+                transport.giveBack(
+                        call, answer -> answer.status() == 201 ? end(id(answer), timeout) : null, () -> false);
             }
         });
         asking.thenAccept(answer -> {
@@ -70,48 +79,71 @@ public final class Lease implements AutoCloseable {
         return new Call(Call.Kind.REPEATABLE_WRITE, "DELETE", PATH + "/" + id, timeout).urgent();
     }
 
-    private CompletableFuture<Renewal.Result> renew(Duration timeout) {
-        Call call = new Call(Call.Kind.REPEATABLE_WRITE, "POST", PATH + "/" + id + "/keepalive", timeout);
-        return transport.send(call.urgent(), Lease::renewed);
+    private Call keepalive(Duration timeout) {
+        return new Call(Call.Kind.REPEATABLE_WRITE, "POST", PATH + "/" + id + "/keepalive", timeout).urgent();
     }
 
-    static Renewal.Result renewed(Answer answer) {
-        if (answer.status() == 200) {
-            return Renewal.Result.DONE;
+    private final class LockRequests implements LeasedLocks.Requests {
+        /** A transaction without writes is a linearizable read. Only its lists can leave out the values. */
+        @Override
+        public Call read(List<String> keys) {
+            Operation<?>[] lists = keys.stream()
+                    .map(key -> Operation.list(Range.between(key, key + "\0"), ListOptions::keysOnly))
+                    .toArray(Operation<?>[]::new);
+            return new Call(Call.Kind.READ, "POST", "/v1/txn", tenure.timeout())
+                    .body(Transaction.when().then(lists).json())
+                    .urgent();
         }
-        boolean isLost =
-                answer.code().equals("lease_not_found") || answer.code().equals("lock_lost");
-        return isLost ? Renewal.Result.LOST : Renewal.Result.UNKNOWN;
+
+        @Override
+        public List<LeasedLocks.Holder> holders(Answer answer) {
+            List<LeasedLocks.Holder> holders = new ArrayList<>();
+            for (JsonNode list : Json.body(answer).path("results")) {
+                JsonNode item = list.path("items").path(0);
+                holders.add(new LeasedLocks.Holder(
+                        item.path("create_revision").asLong(),
+                        id.equals(item.path("lease").asText())));
+            }
+            return holders;
+        }
+
+        @Override
+        public Call release(String key, long token) {
+            return Lock.call(key, token, "DELETE", tenure.timeout());
+        }
     }
 
-    /** What the cluster calls it. */
+    /** The lease's ID in the cluster. */
     public String id() {
         return id;
     }
 
     /**
-     * Completes when the lease has ended, or may have because it could not be renewed; by this process's own clock, and before another
-     * client sees it. It never completes once the lease is closed.
+     * Completes when the lease is lost. If renewals fail, that is before it can expire. A revocation is noticed at the next renewal. Never
+     * completes once the lease is closed.
      */
     public CompletableFuture<Void> lost() {
-        return renewal.lost().copy();
+        return tenure.lost();
     }
 
-    Renewal renewal() {
-        return renewal;
+    Tenure tenure() {
+        return tenure;
+    }
+
+    LeasedLocks locks() {
+        return locks;
     }
 
     /**
-     * Ends it, also when the client is closed meanwhile; completes when its records are gone. If the cluster cannot be reached, they go when
-     * the ttl has passed.
+     * Revokes the lease, even if the client is closed meanwhile. Its locks are lost at once. Completes when its records are deleted, or
+     * after at most 15 s without a response. The client then retries until the lease expires.
      */
     public CompletableFuture<Void> end() {
-        Duration timeout = renewal.timeout();
-        renewal.stop();
-        return transport.giveBack(end(id, timeout), answer -> null);
+        tenure.end(Tenure.End.RELEASED);
+        return transport.giveBack(end(id, tenure.timeout()), answer -> null, tenure::isWithinTtl);
     }
 
-    /** Ends it, and waits for that. */
+    /** Calls {@link #end()}, and waits for it. */
     @Override
     public void close() {
         TrivetClient.awaitQuietly(end());

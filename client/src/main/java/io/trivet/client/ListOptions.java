@@ -25,7 +25,7 @@ public final class ListOptions extends ReadOptions<ListOptions> {
         return this;
     }
 
-    /** A page has at most so many entries, from 1 to 1000; without this, 100. */
+    /** The maximum number of entries in a page, from 1 to 1000; 100 by default. */
     public ListOptions limit(int entries) {
         limit = entries;
         return this;

@@ -2,13 +2,15 @@ package io.trivet.client;
 
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Renewal;
+import io.trivet.client.http.Tenure;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that this process holds, and that the client renews until it is closed.
+ * A lock that this process holds, and that the client renews until it is closed. It works alike with a TTL and on a lease. Thread-safe.
  *
  * <pre>{@code
  * client.lock("jobs/report").runWhileHeld(lock -> {
@@ -24,8 +26,13 @@ public final class Lock implements AutoCloseable {
     private final Transport transport;
     private final String key;
     private final long token;
-    private final Renewal renewal;
-    private final boolean isOfLease;
+    private final Tenure tenure;
+
+    /** The tenure whose TTL keeps the record in the cluster: the lock's own, or its lease's. */
+    private final Tenure keeper;
+
+    /** The thread that first released the lock. */
+    private final AtomicReference<@Nullable Thread> releaser = new AtomicReference<>();
 
     /**
      * What to do while a lock is held.
@@ -43,14 +50,16 @@ public final class Lock implements AutoCloseable {
         this.key = key;
         this.token = token;
         Lease lease = options.lease();
-        this.isOfLease = lease != null;
-        this.renewal = lease != null
-                ? lease.renewal()
-                : new Renewal(
-                        transport,
-                        options.ttl(),
-                        sentNanos,
-                        timeout -> transport.send(call(key, token, "PUT", timeout), Lease::renewed));
+        if (lease == null) {
+            tenure = new Tenure(transport, options.ttl(), sentNanos);
+            keeper = tenure;
+            Renewal.start(transport, tenure, timeout -> call(key, token, "PUT", timeout), () -> {});
+        } else {
+            keeper = lease.tenure();
+            long renewedNanos = keeper.renewedNanos();
+            tenure = new Tenure(transport, keeper.ttl(), sentNanos - renewedNanos < 0 ? sentNanos : renewedNanos);
+            lease.locks().add(key, token, tenure);
+        }
     }
 
     static Call call(String key, long token, String method, Duration timeout) {
@@ -63,7 +72,7 @@ public final class Lock implements AutoCloseable {
         return key;
     }
 
-    /** Later holders have higher ones. */
+    /** The fencing token. Later holders have higher ones. */
     public long token() {
         return token;
     }
@@ -77,28 +86,46 @@ public final class Lock implements AutoCloseable {
         return Json.path(key) + ";token=" + token;
     }
 
-    /** Whether it is certainly held at this moment, by this process's own clock. */
+    /**
+     * Whether the lock is neither released nor {@linkplain #lost lost}. It cannot have expired while this is true, but another client may
+     * have deleted it since the last renewal. Once false, it stays false.
+     */
     public boolean isHeld() {
-        return renewal.isAlive();
+        return tenure.isAlive();
     }
 
     /**
-     * Completes when the lock is lost, or may be because it could not be renewed; by this process's own clock, when a tenth of its ttl is
-     * left. It never completes once the lock is closed.
+     * Completes when the lock is lost, and never once it is released. The lock is lost
+     *
+     * <ul>
+     *   <li>at once, if its lease or the client is closed;
+     *   <li>at the next renewal, if its key was deleted or its lease revoked;
+     *   <li>a tenth of the TTL before it can expire, if renewals fail.
+     * </ul>
      */
     public CompletableFuture<Void> lost() {
-        return renewal.lost().copy();
+        return tenure.lost();
     }
 
     /**
-     * Runs something in this thread, and then releases the lock. If that is lost meanwhile, the thread is interrupted.
+     * Runs a task in this thread, and then releases the lock. If the lock is lost meanwhile, or another thread releases it, this thread is
+     * interrupted.
      *
-     * @throws LockLostException when the lock was lost, however the task has ended
+     * @throws LockLostException in those cases, however the task has ended; and without running the task if the lock is not held
      * @throws E by the task
      */
     public <E extends Exception> void runWhileHeld(Task<E> task) throws E {
-        Interruption interruption = new Interruption(Thread.currentThread());
-        lost().thenRun(interruption::interrupt);
+        if (!isHeld()) {
+            close();
+            throw new LockLostException(key, null);
+        }
+        Thread thread = Thread.currentThread();
+        Interruption interruption = new Interruption(thread);
+        tenure.ended().thenRun(() -> {
+            if (isTakenFrom(thread)) {
+                interruption.interrupt();
+            }
+        });
         try {
             task.run(this);
         } catch (Throwable e) {
@@ -108,8 +135,12 @@ public final class Lock implements AutoCloseable {
         end(interruption, null);
     }
 
+    private boolean isTakenFrom(Thread thread) {
+        return !isHeld() && (tenure.ended().join() == Tenure.End.LOST || !thread.equals(releaser.get()));
+    }
+
     private void end(Interruption interruption, @Nullable Throwable failure) {
-        boolean wasLost = interruption.end() || renewal.lost().isDone();
+        boolean wasLost = interruption.end() || isTakenFrom(Thread.currentThread());
         close();
         if (wasLost) {
             throw new LockLostException(key, failure);
@@ -144,18 +175,16 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Releases it, also when the client is closed meanwhile; completes when others can have it. If the cluster cannot be reached, they can
-     * when the ttl has passed.
+     * Releases the lock, even if the client is closed meanwhile. Completes when others can have it, or after at most 15 s without a response.
+     * The client then retries in the background, until the lock or its lease expires.
      */
     public CompletableFuture<Void> release() {
-        Duration timeout = renewal.timeout();
-        if (!isOfLease) {
-            renewal.stop();
-        }
-        return transport.giveBack(call(key, token, "DELETE", timeout), answer -> null);
+        releaser.compareAndSet(null, Thread.currentThread());
+        tenure.end(Tenure.End.RELEASED);
+        return transport.giveBack(call(key, token, "DELETE", tenure.timeout()), answer -> null, keeper::isWithinTtl);
     }
 
-    /** Releases it, and waits for that. */
+    /** Calls {@link #release}, and waits for it. */
     @Override
     public void close() {
         TrivetClient.awaitQuietly(release());

@@ -22,6 +22,6 @@ public final class LockLostException extends TrivetException {
 
     /** @param cause what the loss has led to */
     LockLostException(String key, @Nullable Throwable cause) {
-        super("the lock " + key + " was not renewed in time", 0, "lock_lost", cause);
+        super("the lock " + key + " is no longer held", 0, "lock_lost", cause);
     }
 }

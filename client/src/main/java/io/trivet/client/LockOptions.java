@@ -18,7 +18,7 @@ public final class LockOptions {
 
     LockOptions() {}
 
-    /** How long it stays locked when this process dies; half a minute without this. The client renews it at a third of that. */
+    /** How long the lock outlives this process; 30 s by default. The client renews it after each third of that. */
     public LockOptions ttl(Duration time) {
         ttl = time;
         return this;
@@ -30,14 +30,14 @@ public final class LockOptions {
         return this;
     }
 
-    /** It ends with this lease, and has no time of its own: for many locks, of which one renewal is enough. */
+    /** Gives the lock this lease's TTL instead of its own. One keepalive renews all the lease's locks, and one read checks up to 1,000. */
     public LockOptions lease(Lease newLease) {
         lease = newLease;
         return this;
     }
 
     Duration ttl() {
-        return ttl;
+        return lease == null ? ttl : lease.tenure().ttl();
     }
 
     @Nullable Lease lease() {

@@ -51,6 +51,15 @@ final class LockRequest {
         String once = unanswered;
         if (result.isCompletedExceptionally() && !once.isEmpty()) {
             giveBack(once);
+            abandon(once);
+        }
+    }
+
+    /** An attempt without a response may be granted later. With a TTL, that lock would expire. */
+    private void abandon(String once) {
+        Lease lease = options.lease();
+        if (lease != null) {
+            lease.locks().abandon(key, () -> giveBack(once));
         }
     }
 
@@ -59,9 +68,13 @@ final class LockRequest {
         String once = UUID.randomUUID().toString();
         unanswered = once;
         long sent = transport.nanoTime();
-        send(call(once, left.isNegative() ? Duration.ZERO : left, timeout), answer -> {
+        Call call = call(once, left.isNegative() ? Duration.ZERO : left, timeout);
+        send(call, answer -> {
             if (answer.status() != 200 && !answer.isUnsure()) {
                 unanswered = "";
+                if (call.wasRetried()) {
+                    abandon(once);
+                }
             }
             if (answer.status() == 200) {
                 granted(token(answer), sent);
@@ -84,9 +97,11 @@ final class LockRequest {
     /** Gives up the place in the queue, or releases the lock if that was granted: the cluster does not know that no client wants it. */
     private void giveBack(String once) {
         Duration time = options.ttl().compareTo(MAX_RETURN) < 0 ? options.ttl() : MAX_RETURN;
+        Lease lease = options.lease();
         transport.giveBack(
                 call(once, Duration.ZERO, time),
-                answer -> answer.status() == 200 ? Lock.call(key, token(answer), "DELETE", time) : null);
+                answer -> answer.status() == 200 ? Lock.call(key, token(answer), "DELETE", time) : null,
+                () -> lease != null && lease.tenure().isAlive());
     }
 
     private static long token(Answer answer) {
@@ -96,7 +111,7 @@ final class LockRequest {
     /** The ttl counts from the grant, which was some time between the request and the answer. If that was long, it is renewed at once. */
     private void granted(long token, long sent) {
         Duration age = Duration.ofNanos(transport.nanoTime() - sent);
-        if (options.lease() != null || age.multipliedBy(3).compareTo(options.ttl()) < 0) {
+        if (age.multipliedBy(3).compareTo(options.ttl()) < 0) {
             complete(token, sent);
             return;
         }

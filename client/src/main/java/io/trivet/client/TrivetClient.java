@@ -63,7 +63,7 @@ public final class TrivetClient implements AutoCloseable {
         return new TrivetClientBuilder(nodes);
     }
 
-    /** The same calls, with futures. */
+    /** The calls as futures, except {@code stream} and {@code lock}. */
     public AsyncTrivetClient async() {
         return async;
     }
@@ -182,7 +182,7 @@ public final class TrivetClient implements AutoCloseable {
         return write(async.transact(json, o -> {}));
     }
 
-    /** Tells a listener of all changes from now on, in another thread, until the watch is closed. */
+    /** Delivers all changes from now on to a listener, in another thread, until the watch is closed. */
     public Watch watch(Range range, Consumer<WatchEvent> listener) {
         return watch(range, o -> {}, listener);
     }
@@ -222,12 +222,12 @@ public final class TrivetClient implements AutoCloseable {
         return lock(key, o -> {});
     }
 
-    /** The same with a value that others see, or another ttl. */
+    /** Waits for a lock, with a value that others see, another TTL or a lease. */
     public Lock lock(String key, Consumer<LockOptions> options) {
         return tryLock(key, FOR_EVER, options).orElseThrow();
     }
 
-    /** Waits so long for a lock, which may be no time at all; it is empty if another client still has it. */
+    /** Waits for a lock for at most this time, which may be zero. Empty if another client still holds it. */
     public Optional<Lock> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
         return write(async.tryLock(key, wait, options));
     }
@@ -443,7 +443,7 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /**
-     * Tells one node how far an archive is complete, for its status and alerts. Needs no quorum. A node ignores the report unless it is
+     * Reports to one node how far an archive is complete, for its status and alerts. Needs no quorum. A node ignores the report unless it is
      * of that {@linkplain LogPage#incarnation incarnation}.
      *
      * @param age every write that was acknowledged until so long ago can be restored; null if the archive has never been complete
@@ -503,7 +503,7 @@ public final class TrivetClient implements AutoCloseable {
         }
     }
 
-    /** Ends everything: calls, watches, and the renewal of leases and locks, which end when their ttl has passed. */
+    /** Cancels all calls and watches. Leases and locks are lost at once, and expire after their TTL. */
     @Override
     public void close() {
         transport.close();

@@ -49,33 +49,32 @@ public final class TrivetClientBuilder {
     }
 
     /**
-     * How long a call may take, with all its repeats, unless it says otherwise: 15 s without this. A node that does not answer gets a
-     * third of it.
+     * The timeout of a call with all its retries, unless the call sets its own; 15 s by default. Each attempt gets a third of it.
      */
     public TrivetClientBuilder timeout(Duration newTimeout) {
         timeout = newTimeout;
         return this;
     }
 
-    /** How long it may take to connect to a node, with the handshake of TLS, before another one is asked: 2 s without this. */
+    /** The timeout for connecting to one node, including the TLS handshake; 2 s by default. */
     public TrivetClientBuilder connectTimeout(Duration newTimeout) {
         connectTimeout = newTimeout;
         return this;
     }
 
-    /** Who this client is, for clusters that ask. */
+    /** The token, for a cluster with authentication. */
     public TrivetClientBuilder token(String newToken) {
         return token(() -> newToken);
     }
 
-    /** The same where tokens change. It is asked for each request, and must not take long. */
+    /** A token that may change. The supplier is called for each request, and must not block. */
     public TrivetClientBuilder token(Supplier<String> newToken) {
         token = newToken;
         return this;
     }
 
     /**
-     * Whom to trust, and a certificate of one's own. Without this it is what the JDK trusts, which {@code -Djavax.net.ssl.trustStore} can
+     * The trusted CAs and the client's certificate. By default the JDK's trust store is used, which {@code -Djavax.net.ssl.trustStore} can
      * change.
      */
     public TrivetClientBuilder sslContext(SSLContext context) {
@@ -84,7 +83,7 @@ public final class TrivetClientBuilder {
     }
 
     /**
-     * Whether failed calls are repeated, which they are unless this says no. Without repeats each call is one request, and writes have no
+     * Whether failed calls are retried; true by default. Without retries each call is one request, and writes have no
      * idempotency keys of the client's, which saves the cluster some work.
      */
     public TrivetClientBuilder repeats(boolean newRepeats) {
@@ -92,7 +91,7 @@ public final class TrivetClientBuilder {
         return this;
     }
 
-    /** Asks the first node as long as that answers, then the second. Without this, each client begins with another one. */
+    /** Tries the nodes in the given order. By default each client shuffles them. */
     public TrivetClientBuilder inOrder() {
         isInOrder = true;
         return this;

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of changes until it is closed. Whatever becomes of a node or a connection, it goes on through another one, and misses nothing and
- * tells nothing twice.
+ * Delivers changes to a listener until it is closed. After a failure it resumes through another node, and neither misses nor repeats a
+ * change.
  *
  * <pre>{@code
  * Watch watch = client.watch(Range.prefix("config/"), o -> {}, event -> System.out.println(event.changes()));
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The listener is called by one thread at a time. While it is busy nothing more is read, and the node waits; so it may take its time,
- * up to what the cluster remembers: five minutes, or more.
+ * until the cluster compacts its next change: five minutes, or more.
  *
  * <p>What it throws ends the watch: {@link #ended} fails with it. If the program has not asked for that yet, the thread's handler of uncaught
  * exceptions gets it too, which prints it unless the program has another one.

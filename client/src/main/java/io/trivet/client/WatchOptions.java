@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where a watch begins and ends, and what it tells. Without options it begins with what is written from now on.
+ * Where a watch begins and ends, and what it delivers. Without options it begins with what is written from now on.
  *
  * <pre>{@code
  * client.watch(Range.prefix("config/"), o -> o.initial(), this::changed);
@@ -45,7 +45,7 @@ public final class WatchOptions {
     }
 
     /**
-     * Begins with the changes of this revision, which may be the next. It fails with the code {@code compacted} once they are forgotten.
+     * Begins with the changes of this revision, which may be the next. It fails with the code {@code compacted} once they are compacted.
      */
     public WatchOptions from(long revision) {
         from = String.valueOf(revision);
@@ -58,7 +58,7 @@ public final class WatchOptions {
         return this;
     }
 
-    /** Ends behind this revision. */
+    /** Ends after this revision. */
     public WatchOptions until(long revision) {
         until = revision;
         query.put("until", String.valueOf(revision));

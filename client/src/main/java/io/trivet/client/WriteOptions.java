@@ -77,7 +77,7 @@ public final class WriteOptions {
         return header("Kv-Lease", id);
     }
 
-    /** Without this, it is text for a string, and {@code application/octet-stream} for bytes. */
+    /** The content type. By default it is text for a string, and {@code application/octet-stream} for bytes. */
     public WriteOptions contentType(String type) {
         return header("Content-Type", type);
     }

@@ -1,10 +1,12 @@
 package io.trivet.server;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -13,6 +15,7 @@ final class Relay implements AutoCloseable {
     private final ServerSocket server;
     private final List<Integer> nodes;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final ByteArrayOutputStream dropped = new ByteArrayOutputStream();
     private volatile boolean isFrozen;
     private int next;
 
@@ -40,6 +43,17 @@ final class Relay implements AutoCloseable {
         isFrozen = true;
     }
 
+    /** Lets new connections through, and ends the old ones. */
+    void thaw() {
+        isFrozen = false;
+        cut();
+    }
+
+    /** What was sent while it was frozen. */
+    String dropped() {
+        return dropped.toString(StandardCharsets.ISO_8859_1);
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -60,7 +74,9 @@ final class Relay implements AutoCloseable {
             for (int count = from.getInputStream().read(buffer);
                     count >= 0;
                     count = from.getInputStream().read(buffer)) {
-                if (!isFrozen) {
+                if (isFrozen) {
+                    dropped.write(buffer, 0, count);
+                } else {
                     to.getOutputStream().write(buffer, 0, count);
                 }
             }

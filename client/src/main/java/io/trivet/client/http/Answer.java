@@ -152,6 +152,11 @@ public record Answer(
         return (status >= 200 && status < 400) || status == 412 || DECIDED.contains(code());
     }
 
+    /** Whether the write is decided, or refused for good. A token may be renewed, and a proxy's response proves nothing. */
+    boolean isFinal() {
+        return isDecided() || (!code().isEmpty() && status < 500 && status != 401 && status != 403 && !isTemporary());
+    }
+
     /**
      * Whether the request has certainly had no effect. Of failures, only a node itself can say so; a proxy that answers 503 may have
      * passed the request on.

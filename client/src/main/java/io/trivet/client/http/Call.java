@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class Call {
     final Kind kind;
     final Map<String, String> headers = new LinkedHashMap<>();
     private final StringBuilder target;
+    final AtomicInteger attempts = new AtomicInteger();
     private char separator = '?';
     Function<Duration, byte[]> body = wait -> NOTHING;
     Duration timeout;
@@ -117,6 +119,11 @@ public final class Call {
     public Call untilOneGives(Predicate<Answer> answer) {
         this.isEnough = answer;
         return this;
+    }
+
+    /** Whether it was sent more than once, so that an earlier attempt may still be in flight. */
+    public boolean wasRetried() {
+        return attempts.get() > 1;
     }
 
     boolean isEnough(Answer given) {

@@ -110,6 +110,7 @@ final class Exchange {
         try {
             request = request(node, time, shortest(held, MAX_SERVER_TIME));
             sending = request;
+            call.attempts.incrementAndGet();
             transport.send(request, shortest(time.dividedBy(3), NEXT_ADDRESS));
         } catch (RuntimeException e) { // such as for a header that cannot be sent
             answer.completeExceptionally(e);

@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -30,6 +31,9 @@ public final class Transport implements AutoCloseable {
     private static final int MAX_CALLS = 256;
 
     private static final int MAX_WAITING_CALLS = 10_000;
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
     private final Nodes nodes;
     private final Supplier<String> token;
@@ -139,12 +143,15 @@ public final class Transport implements AutoCloseable {
     }
 
     /**
-     * Gives something back, such as a lock. This is finished even if the client is closed meanwhile, for others wait for it.
+     * Gives something back, such as a lock. An attempt is finished even if the client is closed meanwhile, because others wait for it.
      *
      * @param call finds out what there is to give back, or gives it back itself
-     * @param next the call that follows from the answer; null for none
+     * @param next the call that follows from the response; null for none
+     * @param mayBeTaken while this holds and the client is open, a failed attempt is retried
+     * @return completes after the first attempt, and never fails
      */
-    public CompletableFuture<Void> giveBack(Call call, Function<Answer, @Nullable Call> next) {
+    public CompletableFuture<Void> giveBack(
+            Call call, Function<Answer, @Nullable Call> next, BooleanSupplier mayBeTaken) {
         if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
             return CompletableFuture.completedFuture(null);
         }
@@ -154,9 +161,19 @@ public final class Transport implements AutoCloseable {
                     return following == null ? CompletableFuture.completedFuture(answer) : finish(following);
                 })
                 .handle((answer, failure) -> {
+                    if (answer == null || !answer.isFinal()) {
+                        after(RETRY_PAUSE, () -> retry(call, next, mayBeTaken));
+                    }
                     leave();
                     return null;
                 });
+    }
+
+    private void retry(Call call, Function<Answer, @Nullable Call> next, BooleanSupplier mayBeTaken) {
+        if (!closed.get() && mayBeTaken.getAsBoolean()) {
+            call.timeout = RETRY_TIMEOUT; // the first one may be too short for any response
+            giveBack(call, next, mayBeTaken);
+        }
     }
 
     private CompletableFuture<Answer> finish(Call call) {
@@ -266,7 +283,7 @@ public final class Transport implements AutoCloseable {
 
     /**
      * Ends the thread of a client that cannot be closed, and with it the connections. It would end by itself only after a garbage
-     * collection that comes when the nodes have closed them.
+     * collection that comes when the nodes have closed them. Only JDK 17 to 20 get here, so the names cannot change any more.
      */
     private static void interrupt(HttpClient http) {
         // It says HttpClientImpl@1b2c3d(7), and the thread is HttpClient-7-SelectorManager.

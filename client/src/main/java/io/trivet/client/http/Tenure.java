@@ -1,0 +1,112 @@
+package io.trivet.client.http;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * The time for which the client may rely on one lease or lock. The TTL counts from when the last successful renewal was sent, by the
+ * client's clock. The node starts counting later, so the client notices a loss in time without any response. Thread-safe.
+ *
+ * <p>A tenure ends once: a late response does not revive it.
+ */
+public final class Tenure {
+    private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long MAX_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final Transport transport;
+    private final Duration ttl;
+    private final CompletableFuture<End> ended = new CompletableFuture<>();
+    private volatile long renewedNanos;
+    private volatile Future<?> expiry = CompletableFuture.completedFuture(null);
+
+    /** How a tenure ends. */
+    public enum End {
+        RELEASED,
+        LOST
+    }
+
+    /** @param sentNanos when the request was sent that started the TTL */
+    public Tenure(Transport transport, Duration ttl, long sentNanos) {
+        this.transport = transport;
+        this.ttl = ttl;
+        this.renewedNanos = sentNanos;
+        awaitExpiry();
+        Runnable forget = transport.atClose(() -> end(End.LOST));
+        ended.thenRun(() -> {
+            expiry.cancel(false);
+            forget.run();
+        });
+    }
+
+    private void awaitExpiry() {
+        if (isAlive()) {
+            expiry = transport.after(Duration.ofNanos(leftNanos()), this::awaitExpiry);
+        }
+    }
+
+    private long leftNanos() {
+        return renewedNanos - transport.nanoTime() + ttl.minus(grace()).toNanos();
+    }
+
+    public Duration ttl() {
+        return ttl;
+    }
+
+    /** The last part of the TTL, in which the holder stops its work. */
+    public Duration grace() {
+        return ttl.dividedBy(10);
+    }
+
+    /** The timeout for a request about the lease or lock. */
+    public Duration timeout() {
+        return Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_TIMEOUT_NANOS, leftNanos())));
+    }
+
+    /** The pause after such a request has failed. */
+    public Duration retryPause() {
+        return Duration.ofNanos(Math.min(ttl.toNanos() / 20, MAX_PAUSE_NANOS));
+    }
+
+    /** When the last successful renewal was sent. */
+    public long renewedNanos() {
+        return renewedNanos;
+    }
+
+    public synchronized void renewed(long sentNanos) {
+        if (sentNanos - renewedNanos > 0) {
+            renewedNanos = sentNanos;
+        }
+    }
+
+    /** Whether the holder may rely on it. Reads the clock, because the timer is late after a pause of the process. */
+    public boolean isAlive() {
+        if (leftNanos() <= 0) {
+            end(End.LOST);
+        }
+        return !ended.isDone();
+    }
+
+    /** Whether some of the TTL remains, even if the tenure has ended. */
+    public boolean isWithinTtl() {
+        return transport.nanoTime() - renewedNanos < ttl.toNanos();
+    }
+
+    /** Does nothing if it has ended already. */
+    public void end(End how) {
+        ended.complete(how);
+    }
+
+    /** For the client's own listeners, which must not block. */
+    public CompletableFuture<End> ended() {
+        return ended;
+    }
+
+    /** For the program's listeners, which may block. Never completes after a release. */
+    public CompletableFuture<Void> lost() {
+        CompletableFuture<Void> lost = ended.thenCompose(
+                how -> how == End.LOST ? CompletableFuture.completedFuture(null) : new CompletableFuture<>());
+        return lost.isDone() ? lost : lost.thenRunAsync(() -> {}, transport::run);
+    }
+}
