@@ -9,7 +9,7 @@
   </parent>
   <artifactId>trivet-torture</artifactId>
   <name>Trivet torture</name>
-  <description>Breaks clusters of real processes and judges their answers. Knows only HTTP.</description>
+  <description>Breaks clusters of real processes and judges their answers. Knows only HTTP and the Java client.</description>
 
   <dependencies>
     <dependency>
@@ -24,6 +24,10 @@
       <groupId>io.undertow</groupId>
       <artifactId>undertow-core</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>

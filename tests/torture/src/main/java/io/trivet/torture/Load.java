@@ -11,6 +11,7 @@ import io.trivet.torture.expiry.Lifetime;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.history.History;
 import io.trivet.torture.lock.Holding;
+import io.trivet.torture.lock.JavaLockClient;
 import io.trivet.torture.lock.LockClient;
 import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.MultiKeyClient;
@@ -126,8 +127,14 @@ final class Load implements AutoCloseable {
             Session session = new Session(i, named, load.multiKeyCalls, history);
             load.locking.add(new LockClient(session, nodes.size(), options.random(i), load::awaitTurn));
         }
-        load.locking.forEach(load::run);
         List<URI> addresses = nodes.stream().map(NodeProcess::http).toList();
+        for (boolean usesLease : List.of(false, true)) {
+            int i = FIRST_LOCK_CLIENT + load.locking.size();
+            Session session = new Session(i, named, load.multiKeyCalls, history);
+            load.locking.add(
+                    new JavaLockClient(session, addresses, token, usesLease, options.random(i), load::awaitTurn));
+        }
+        load.locking.forEach(load::run);
         for (int i = 0; i <= nodes.size(); i++) {
             List<String> watched = i < nodes.size() ? List.of() : SOME_PREFIXES;
             load.watchers.add(new Watcher(

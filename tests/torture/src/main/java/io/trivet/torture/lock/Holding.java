@@ -42,6 +42,11 @@ public final class Holding {
         entitledUntil = sentAt + ttl.toNanos();
     }
 
+    /** The Java client has claimed to hold it, after this moment. */
+    void claimed(long askedAt) {
+        entitledUntil = askedAt;
+    }
+
     /** Its client gives it back. */
     public void released(long sentAt) {
         entitledUntil = Math.min(entitledUntil, sentAt);

@@ -20,19 +20,19 @@ import java.util.function.BooleanSupplier;
  * One client: takes a lock, writes under it, renews it, and gives it back; or forgets that it has a ttl and writes on when another may
  * have the lock.
  */
-public final class LockClient implements Runnable {
+public sealed class LockClient implements Runnable permits JavaLockClient {
 
     /** Begins the keys of the locks. */
     public static final String PREFIX = "lock/";
 
-    private static final int LOCKS = 2;
+    private static final int LOCKS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int SHORTEST_MILLIS = 200;
     private static final int LONGEST_MILLIS = 1_000;
 
-    private final Session session;
+    final Session session;
     private final int nodes;
-    private final Random random;
+    final Random random;
     private final BooleanSupplier stopped;
     private final List<Holding> holdings = new ArrayList<>();
     private int calls;
@@ -53,15 +53,13 @@ public final class LockClient implements Runnable {
     public void run() {
         while (!stopped.getAsBoolean()) {
             session.use(random.nextInt(nodes), TIMEOUT);
-            take();
+            take(PREFIX + random.nextInt(LOCKS), session.process() + "-" + calls++);
         }
     }
 
-    private void take() {
-        String lock = PREFIX + random.nextInt(LOCKS);
+    void take(String lock, String value) {
         Duration ttl = Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS + 1));
         Duration wait = random.nextBoolean() ? Duration.ZERO : ttl;
-        String value = session.process() + "-" + calls;
         Map<String, String> body = Map.of("ttl", ttl.toMillis() + "ms", "wait", wait.toMillis() + "ms", "value", value);
         long start = System.nanoTime();
         Reply reply = send((node, id) -> node.lockAsync(lock, body, id, TIMEOUT));
@@ -84,9 +82,13 @@ public final class LockClient implements Runnable {
             }
         }
         if (random.nextBoolean()) {
-            holding.released(System.nanoTime());
-            send((node, id) -> node.releaseAsync(holding.lock, holding.token, id, TIMEOUT));
+            release(holding);
         }
+    }
+
+    void release(Holding holding) {
+        holding.released(System.nanoTime());
+        send((node, id) -> node.releaseAsync(holding.lock, holding.token, id, TIMEOUT));
     }
 
     /** Returns whether the lock is still held. */
@@ -102,7 +104,7 @@ public final class LockClient implements Runnable {
     }
 
     /** Returns whether the lock was still held. */
-    private boolean write(Holding holding) {
+    boolean write(Holding holding) {
         String key = "guarded/" + holding.lock;
         String value = session.process() + "-" + calls;
         WriteOptions options =
