@@ -46,7 +46,7 @@ public final class DataFiles {
 
     // In the data directory
 
-    static Path identity(Path root) {
+    public static Path identity(Path root) {
         return root.resolve(IDENTITY);
     }
 

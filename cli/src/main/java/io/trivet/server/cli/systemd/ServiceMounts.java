@@ -3,6 +3,7 @@ package io.trivet.server.cli.systemd;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.DataFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -114,8 +115,16 @@ public final class ServiceMounts {
         Path directory = resolve(dataDir);
         for (Path point : expected) {
             if (directory.startsWith(point) && !isMounted(point)) {
-                throw Reason.STORAGE.because("data_dir is in " + directory + ", but " + point
-                        + " is not mounted, although" + " /etc/fstab lists it. The node starts once it is mounted");
+                String missing = "data_dir is in " + directory + ", but " + point
+                        + " is not mounted, although /etc/fstab lists it";
+                if (!Files.exists(DataFiles.identity(directory))) {
+                    throw Reason.STORAGE.because(
+                            missing + ". The node starts once it is mounted, or that line is removed");
+                }
+                LoggerFactory.getLogger(ServiceMounts.class)
+                        .warn(
+                                "{}. The node uses the data that is there. If that is an old copy, stop the node and mount the disk",
+                                missing);
             }
         }
         String obstacle = obstacle("data_dir", directory);

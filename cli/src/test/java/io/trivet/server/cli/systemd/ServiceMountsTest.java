@@ -75,6 +75,20 @@ class ServiceMountsTest {
         assertTrue(refusal.getMessage().contains(text), refusal::getMessage);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nofail", "noauto"})
+    void when_aListedDiskIsNotMounted_then_onlyANodeWithItsDataStarts(String option, @TempDir Path folder)
+            throws IOException {
+        ServiceMounts mounts = new ServiceMounts(
+                "1 0 8:1 / / rw - ext4 /dev/sda1 rw",
+                "/dev/sdb1 " + folder.toRealPath().toString().replace(" ", "\\040") + " ext4 " + option);
+        Files.createFile(folder.resolve("NOT_MOUNTED"));
+        assertThrows(Refusal.class, () -> mounts.checkData(folder));
+
+        Files.createFile(folder.resolve("node.json"));
+        assertDoesNotThrow(() -> mounts.checkData(folder));
+    }
+
     @Test
     void when_aLinkLeadsToAMissingDisk_then_theStartIsRefused(@TempDir Path folder) throws IOException {
         Files.createSymbolicLink(folder.resolve("disk"), Path.of("/m/absent"));
