@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 /** The nodes that a command asks, one after the other until one answers. */
 public final class Endpoints {
     private static final String VARIABLE = "TRIVET_ENDPOINT";
-    private static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
+    static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
 
     private static final Duration ELECTION = Duration.ofSeconds(30);
 
@@ -48,6 +48,8 @@ public final class Endpoints {
 
     private final @Nullable String variable;
     private final InstalledNode installed;
+    private final String defaults;
+    private volatile boolean isNoticeDue = true;
 
     @Option(
             names = "--endpoint",
@@ -98,14 +100,16 @@ public final class Endpoints {
     private CommandSpec spec;
 
     public Endpoints() {
-        this(System.getenv(VARIABLE), System.getProperty("trivet.config"));
+        this(System.getenv(VARIABLE), System.getProperty("trivet.config"), DEFAULT);
     }
 
     /**
      * @param variable the value of the environment variable
      * @param installed the configuration of the node that was installed with this program, if any
+     * @param defaults the nodes to ask without either
      */
-    Endpoints(@Nullable String variable, @Nullable String installed) {
+    Endpoints(@Nullable String variable, @Nullable String installed, String defaults) {
+        this.defaults = defaults;
         this.variable = variable == null || variable.isBlank() ? null : variable;
         this.installed = new InstalledNode(installed == null ? null : Path.of(installed), this::warn);
     }
@@ -134,9 +138,28 @@ public final class Endpoints {
         } else if (variable != null) {
             return parse(VARIABLE, variable);
         } else if (installed.isConfigured()) {
-            return installed.endpoints().stream().map(Endpoints::parse).toList();
+            List<URI> members =
+                    installed.endpoints().stream().map(Endpoints::parse).toList();
+            noticeOtherNode(members);
+            return members;
         }
-        return parse("the default", DEFAULT);
+        return parse("the default", defaults);
+    }
+
+    /** Says once which cluster is used, if the user may have meant another. */
+    private void noticeOtherNode(List<URI> members) {
+        if (isNoticeDue) {
+            omitNotice();
+            OtherNode.find(parse("the default", defaults), members)
+                    .ifPresent(other -> warn("using the installed cluster at " + members.get(0) + " ("
+                            + installed.file() + "), not the node at " + other.getAuthority()
+                            + "; choose with --endpoint or " + VARIABLE));
+        }
+    }
+
+    /** Prevents the notice of which cluster is used. */
+    public void omitNotice() {
+        isNoticeDue = false;
     }
 
     private boolean areOfInstalledNode() {

@@ -41,7 +41,7 @@ class EndpointsTest {
         private final Endpoints endpoints;
 
         Asking(String variable) {
-            endpoints = new Endpoints(variable, null);
+            endpoints = new Endpoints(variable, null, Endpoints.DEFAULT);
         }
     }
 

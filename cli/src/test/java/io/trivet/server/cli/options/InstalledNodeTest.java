@@ -4,13 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.trivet.server.cli.Main;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -29,6 +36,31 @@ class InstalledNodeTest {
     @TempDir
     private Path folder;
 
+    /** The program on the default port. */
+    private HttpServer server;
+
+    private volatile byte[] description = "{\"info\": {\"title\": \"Shop\"}}".getBytes(StandardCharsets.UTF_8);
+
+    @BeforeEach
+    void listen() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/openapi.json", exchange -> {
+            exchange.sendResponseHeaders(200, description.length);
+            exchange.getResponseBody().write(description);
+            exchange.close();
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private String local() {
+        return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
     @Command
     private static final class Asking {
         @Mixin
@@ -44,8 +76,9 @@ class InstalledNodeTest {
     }
 
     private List<String> endpoints(String configuration, String variable, String... arguments) throws Exception {
-        Asking command = new Asking(new Endpoints(variable, write(configuration).toString()));
+        Asking command = new Asking(new Endpoints(variable, write(configuration).toString(), local()));
         new CommandLine(command).setErr(new PrintWriter(err)).parseArgs(arguments);
+        command.endpoints.all(); // some commands ask twice
         return command.endpoints.all().stream().map(URI::getAuthority).toList();
     }
 
@@ -58,6 +91,22 @@ class InstalledNodeTest {
     }
 
     @Test
+    void when_aNodeRunsOnADefaultPort_then_aNoticeNamesBoth_unlessItIsAMember() throws Exception {
+        description = Files.readAllBytes(Path.of("../server/src/main/resources/openapi.json"));
+        int port = server.getAddress().getPort();
+        endpoints(MEMBERS + "http: {listen: '0.0.0.0:" + port + "'}", null);
+        endpoints(MEMBERS.replace("b:8001", "localhost:" + port), null);
+        endpoints(MEMBERS, "a:8001");
+        assertEquals("", err.toString());
+
+        assertEquals(List.of("a:8001", "b:8001"), endpoints(MEMBERS, null));
+        assertEquals(
+                "trivet: using the installed cluster at http://a:8001 (" + folder.resolve("trivet.yaml")
+                        + "), not the node at " + local() + "; choose with --endpoint or TRIVET_ENDPOINT\n",
+                err.toString());
+    }
+
+    @Test
     void when_anEndpointIsGiven_then_theInstalledNodeIsIgnored() throws Exception {
         assertEquals(List.of("c:1"), endpoints("nonsense", "c:1"));
         assertEquals(List.of("d:1"), endpoints("nonsense", null, "--endpoint", "d:1"));
@@ -66,10 +115,9 @@ class InstalledNodeTest {
 
     @Test
     void when_itIsNotConfigured_then_theDefaultPortsAreAsked() throws Exception {
-        assertEquals(
-                "127.0.0.1:8001", endpoints("data_dir: /var/lib/trivet", null).get(0));
+        assertEquals(local(), endpoints("data_dir: /var/lib/trivet", null).get(0));
         assertEquals("", err.toString());
-        assertEquals("127.0.0.1:8001", endpoints(MEMBERS + "nonsense: 1", null).get(0));
+        assertEquals(local(), endpoints(MEMBERS + "nonsense: 1", null).get(0));
         assertTrue(err.toString().contains("nonsense"), err::toString);
     }
 
