@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
+import io.trivet.server.cli.process.StandardOutput;
 import io.trivet.server.cli.records.Terminal;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for records, as people and scripts use them. Each test has keys of its own. */
@@ -115,20 +117,52 @@ class RecordCommandTest {
         }
     }
 
-    @Test
-    void when_theAnswerIsNotRead_then_theCodeIsNot0() {
-        OutputStream closed = new OutputStream() {
+    /** Without a buffer, the first write fails, as it does for long output. */
+    private static Ended runUnwritable(String error, boolean isBuffered, String line) {
+        OutputStream out = new StandardOutput(new OutputStream() {
             @Override
             public void write(int character) throws IOException {
-                throw new IOException("Broken pipe");
+                throw new IOException(error);
             }
-        };
-        Terminal terminal = new Terminal(InputStream.nullInputStream(), new BufferedOutputStream(closed), false);
-        PrintWriter err = new PrintWriter(new StringWriter());
-        String no = "{\"compare\":[{\"key\":\"pipe/none\",\"exists\":true}]}";
-        String endpoint = node.uri("").toString();
-        assertEquals(1, Main.run(terminal, err, err, "txn", "--endpoint", endpoint, no));
-        assertEquals(6, Main.run(terminal, err, err, "txn", "--endpoint", endpoint, "{}"));
+        });
+        InputStream in =
+                new ByteArrayInputStream("{\"key\":\"pipe/b\",\"value\":\"1\"}\n".getBytes(StandardCharsets.UTF_8));
+        Terminal terminal = new Terminal(in, isBuffered ? new BufferedOutputStream(out) : out, false);
+        StringWriter err = new StringWriter();
+        int code = Main.run(
+                terminal,
+                new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8),
+                new PrintWriter(err),
+                (line + " --endpoint " + node.uri("")).split(" ", -1));
+        return new Ended(code, new byte[0], err.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0 | status
+            0 | member list
+            0 | get --help
+            0 | get pipe/a
+            0 | put pipe/a 2 --json
+            0 | delete pipe/b --json
+            0 | list pipe/
+            0 | watch pipe/ --initial
+            0 | usage pipe/
+            0 | import - --partial
+            0 | txn {}
+            1 | txn {"compare":[{"key":"pipe/none","exists":true}]}
+            6 | export pipe/
+            """)
+    void when_theReaderHasLeft_then_onlyAnExportFails_butAFullDiskFailsAll(int code, String line) {
+        run("put", "pipe/a", "1");
+        for (boolean isBuffered : new boolean[] {false, true}) {
+            Ended closed = runUnwritable("Broken pipe", isBuffered, line);
+            assertEquals(code, closed.code, closed.err);
+            assertEquals(code != 6, closed.err.isEmpty(), closed.err);
+            Ended full = runUnwritable("No space left on device", isBuffered, line);
+            assertEquals(6, full.code);
+            assertTrue(full.err.contains("No space left"), full.err);
+        }
     }
 
     @Test

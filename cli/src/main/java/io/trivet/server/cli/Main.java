@@ -7,6 +7,7 @@ import io.trivet.server.cli.options.HelpRequest;
 import io.trivet.server.cli.process.Decoding;
 import io.trivet.server.cli.process.Launcher;
 import io.trivet.server.cli.process.StandardOutput;
+import io.trivet.server.cli.process.StandardOutput.ClosedPipeException;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.systemd.Journal;
@@ -15,7 +16,6 @@ import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
 import io.trivet.server.cli.usage.UsageCommand;
 import io.trivet.server.failure.ExitCode;
-import io.trivet.statemachine.disk.OsError;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -130,10 +130,10 @@ public final class Main extends CommandGroup {
         try {
             terminal.out().flush();
             err.println("trivet: " + StandardOutput.UNWRITABLE);
+        } catch (ClosedPipeException e) {
+            return ExitCode.OK.code();
         } catch (IOException e) {
-            if (!OsError.BROKEN_PIPE.caused(e)) {
-                err.println("trivet: " + e.getMessage());
-            }
+            err.println("trivet: " + e.getMessage());
         }
         err.flush();
         return ExitCode.STORAGE.code();

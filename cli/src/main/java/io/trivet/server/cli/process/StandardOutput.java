@@ -1,6 +1,6 @@
 package io.trivet.server.cli.process;
 
-import java.io.FileOutputStream;
+import io.trivet.statemachine.disk.OsError;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +10,19 @@ public final class StandardOutput extends OutputStream {
     /** How the message of a failure begins. */
     public static final String UNWRITABLE = "cannot write to standard output";
 
-    private final OutputStream out = new FileOutputStream(Launcher.output());
+    private final OutputStream out;
     private volatile @Nullable IOException failure;
+
+    /** The reader has closed the pipe, as head does when it has seen enough. */
+    public static final class ClosedPipeException extends IOException {
+        private ClosedPipeException(String message, IOException cause) {
+            super(message, cause);
+        }
+    }
+
+    public StandardOutput(OutputStream out) {
+        this.out = out;
+    }
 
     @Override
     public void write(int octet) throws IOException {
@@ -33,7 +44,10 @@ public final class StandardOutput extends OutputStream {
     public void flush() throws IOException {
         IOException cause = failure;
         if (cause != null) {
-            throw new IOException(UNWRITABLE + ": " + cause.getMessage(), cause);
+            String message = UNWRITABLE + ": " + cause.getMessage();
+            throw OsError.BROKEN_PIPE.caused(cause)
+                    ? new ClosedPipeException(message, cause)
+                    : new IOException(message, cause);
         }
     }
 }

@@ -7,11 +7,11 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.process.StandardOutput.ClosedPipeException;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
-import io.trivet.statemachine.disk.OsError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -44,6 +44,8 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
             description = "how long to retry across the nodes, such as 500ms; by default 15s")
     private Duration timeout = Duration.ofSeconds(15);
 
+    private ExitCode result = ExitCode.OK;
+
     protected RecordCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -57,27 +59,42 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
 
     @Override
     public final Integer call() throws BackupException, ConfigException {
-        ExitCode code = ExitCode.OK;
+        if (!usesCluster()) {
+            endpoints.omitNotice();
+        }
         try (TrivetClient client = endpoints.connect(timeout)) {
-            code = run(client);
+            result = run(client);
             terminal.out().flush();
-            return number(code);
+            return number(result);
         } catch (BackupException | ConfigException | CommandLine.ParameterException e) {
             throw e;
         } catch (OutcomeUnknownException e) {
             return fail(ExitCode.OUTCOME_UNKNOWN, ClientFailure.sentence(e));
         } catch (TrivetException e) {
             return fail(ExitCode.CLUSTER, ClientFailure.sentence(e));
+        } catch (ClosedPipeException e) {
+            return number(readerHasLeft());
         } catch (IOException e) {
-            if (!OsError.BROKEN_PIPE.caused(e)) {
-                return fail(ExitCode.STORAGE, String.valueOf(e.getMessage()));
-            }
-            return code == ExitCode.OK
-                    ? ExitCode.STORAGE.code()
-                    : number(code); // no message: head does that on purpose
+            return fail(ExitCode.STORAGE, String.valueOf(e.getMessage()));
         } catch (Exception | Error e) {
             return fail(ExitCode.UNFORESEEN, e.toString());
         }
+    }
+
+    /** A closed pipe ends the command at any write. So a result other than OK must be recorded here before it is printed. */
+    protected final ExitCode decide(ExitCode code) {
+        result = code;
+        return code;
+    }
+
+    /** The exit code after the reader has closed the pipe. */
+    protected ExitCode readerHasLeft() {
+        return result;
+    }
+
+    /** Whether the command sends any request. */
+    protected boolean usesCluster() {
+        return true;
     }
 
     /** What the process ends with. */

@@ -1,8 +1,10 @@
 package io.trivet.server.cli.records;
 
 import io.trivet.client.Keys;
+import io.trivet.server.cli.process.Launcher;
 import io.trivet.server.cli.process.StandardOutput;
 import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,7 +22,9 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
     /** Those of this process. {@code bin/trivet} knows whether there is a terminal, as Java cannot tell for one stream alone. */
     public static Terminal ofProcess() {
         return new Terminal(
-                System.in, new BufferedOutputStream(new StandardOutput()), Boolean.getBoolean("trivet.terminal"));
+                System.in,
+                new BufferedOutputStream(new StandardOutput(new FileOutputStream(Launcher.output()))),
+                Boolean.getBoolean("trivet.terminal"));
     }
 
     public void println(String line) throws IOException {

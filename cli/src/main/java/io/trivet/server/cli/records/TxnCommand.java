@@ -39,6 +39,7 @@ final class TxnCommand extends RecordCommand {
                 new ObjectMapper(); // not a constant: all commands are made, to find the one that is meant
         JsonNode json = mapper.readTree(answer);
         boolean hasSucceeded = json.path("succeeded").asBoolean();
+        ExitCode code = decide(hasSucceeded ? ExitCode.OK : ExitCode.NEGATIVE);
         if (isJson || !terminal.isInteractive()) {
             terminal.printJson(answer.strip());
         } else {
@@ -51,7 +52,7 @@ final class TxnCommand extends RecordCommand {
                 tell(operations.path(i), json.path("results").path(i));
             }
         }
-        return hasSucceeded ? ExitCode.OK : ExitCode.NEGATIVE;
+        return code;
     }
 
     private void tell(JsonNode operation, JsonNode result) throws IOException {

@@ -79,6 +79,17 @@ public final class ExportCommand extends RecordCommand {
         return backup == null ? fromCluster(client) : fromBackup(backup);
     }
 
+    @Override
+    protected boolean usesCluster() {
+        return backup == null;
+    }
+
+    @Override
+    protected ExitCode readerHasLeft() {
+        warn("the export is incomplete: the reader has closed the pipe");
+        return ExitCode.STORAGE;
+    }
+
     private ExitCode fromCluster(TrivetClient client) throws IOException {
         long count = 0;
         boolean hasBegun = false;

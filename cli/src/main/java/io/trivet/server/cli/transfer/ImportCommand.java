@@ -120,8 +120,9 @@ public final class ImportCommand extends RecordCommand {
         if (flagged > 0) {
             warn("without their flags, for which there is no place here: " + flagged);
         }
+        ExitCode code = decide(tally.refused > 0 ? ExitCode.CLUSTER : ExitCode.OK);
         terminal.println(isJson ? tally.json(isDryRun) : (isDryRun ? "dry run: " : "") + tally);
-        return tally.refused > 0 ? ExitCode.CLUSTER : ExitCode.OK;
+        return code;
     }
 
     private void name(FileRecord record, String what) {

@@ -96,6 +96,11 @@ public final class UsageCommand extends RecordCommand {
         }
     }
 
+    @Override
+    protected boolean usesCluster() {
+        return backup == null;
+    }
+
     private void show(UsageReport report) throws IOException {
         if (isJson) {
             byte[] line = Json.line(json -> UsageHandler.write(json, report));

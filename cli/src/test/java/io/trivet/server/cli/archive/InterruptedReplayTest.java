@@ -86,7 +86,7 @@ class InterruptedReplayTest extends WithHistory {
     void when_itsReaderLeaves_then_itExitsWithoutAMessage() throws Exception {
         process.getInputStream().close();
 
-        assertEquals(6, process.waitFor());
+        assertEquals(0, process.waitFor());
         assertFalse(Files.readString(commands.directory.resolve("err")).contains("trivet:"));
         assertEquals(List.of(), left());
     }

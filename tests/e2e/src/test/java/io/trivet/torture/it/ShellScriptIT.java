@@ -120,6 +120,8 @@ class ShellScriptIT {
             6, trivet --version >&-
             6, trivet snapshot save - > /dev/full
             6, exec 3> >(:); wait $!; trivet export >&3
+            6, exec 3> >(:); wait $!; trivet snapshot save - >&3
+            0, exec 3> >(:); wait $!; trivet status >&3 && trivet list >&3 && cluster logs >&3
             2, trivet put empty - <&-
             0, trivet put quiet v >&- 2>&- <&-
             """)
