@@ -22,6 +22,8 @@ import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.repair.RecoverRules;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.raft.storage.LimitedStore;
+import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.LogFork;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.NewerFormatException;
@@ -52,7 +54,7 @@ final class Start {
 
     private record Local(LocalNode node, Listeners listeners, Inspection files) {}
 
-    private record Recovered(Store store, StoreMetrics metrics, Position position) {}
+    private record Recovered(Store store, StorageSpace space, StoreMetrics metrics, Position position) {}
 
     /** @param parts receives all that is opened; the caller closes it, also after a refusal */
     Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit, Supervisor supervisor) {
@@ -114,18 +116,19 @@ final class Start {
     private Recovered recover(LocalNode node, Position position) throws IOException {
         DataFolder folder = node.folder();
         folder.prepareRaft();
-        Store store = parts.add(Store.open(folder.store(), config.clusterId(), storeOptions(node.memory())));
+        LimitedStore limited = parts.add(LimitedStore.open(scheduler, config, folder, storeOptions(node.memory())));
+        Store store = limited.store();
         StoreMetrics metrics = new StoreMetrics(scheduler, node.metrics(), store);
         metrics.register(config.limits().maxStoreBytes());
         RecoverRules.requireReaches(position.lastIndex(), store.appliedIndex());
         OfflineLog.recover(folder.raft(), AppliedFile.readAtStart(folder.raft()), store);
         LogFork.complete(folder, store);
-        return new Recovered(store, metrics, position);
+        return new Recovered(store, limited.space(), metrics, position);
     }
 
     /** 4. Joins or forms a cluster, and asks its members whether this node has lost writes. {@code JoinRules} and {@code Mark} decide. */
     private static Admission admit(LocalNode node, Recovered recovered) throws IOException, InterruptedException {
-        return Admission.await(node, recovered.store(), recovered.position());
+        return Admission.await(node, recovered.store(), recovered.space(), recovered.position());
     }
 
     /** 5. Starts JRaft, asks whether others have taken over, installs the guards, and only then votes and serves. */

@@ -10,6 +10,7 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.GarbageCollector;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowCache;
+import io.trivet.statemachine.storage.StoreDisk;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.file.Path;
@@ -48,8 +49,8 @@ record OpenStore(
      * @param rows what holds none of another store's rows
      * @throws StoreException when it cannot be read, is of a newer format, or is another cluster's
      */
-    static OpenStore open(Path folder, String clusterId, StoreOptions options, RowCache rows) {
-        Database database = Database.open(folder, options);
+    static OpenStore open(Path folder, String clusterId, StoreOptions options, StoreDisk disk, RowCache rows) {
+        Database database = Database.open(folder, options, disk);
         try {
             return of(database, clusterId, options, rows);
         } catch (RuntimeException | Error e) {

@@ -19,6 +19,7 @@ import io.trivet.statemachine.storage.DatabaseFiles;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.RowCache;
+import io.trivet.statemachine.storage.StoreDisk;
 import io.trivet.statemachine.storage.StoreFigures;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
@@ -33,6 +34,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Crash.</b> What was applied becomes visible at once and reaches the disk later, all families together and with
  * the applied index. After a crash the store stands right after some earlier entry; the caller applies the log from
- * {@link #appliedIndex} on. So the log must not be cut behind an entry before {@link #checkpoint} or {@link #close}
+ * {@link #appliedIndex} on. So the log must not be cut behind an entry before {@link #checkpoint}
  * has put it on disk.
  *
  * <p><b>Threads.</b> One thread at a time, the <i>apply thread</i>, calls {@link #apply} and {@link #replaceWith}.
@@ -58,6 +60,7 @@ public final class Store implements AutoCloseable {
     private final StoreFolder folder;
     private final String clusterId;
     private final StoreOptions options;
+    private final StoreDisk disk;
     private final RowCache rows;
     private final ValueCache values;
 
@@ -68,13 +71,14 @@ public final class Store implements AutoCloseable {
     private volatile OpenStore live;
     private volatile boolean closed;
 
-    private Store(StoreFolder folder, String clusterId, StoreOptions options) {
+    private Store(StoreFolder folder, String clusterId, StoreOptions options, StoreDisk disk) {
         this.folder = folder;
         this.clusterId = clusterId;
         this.options = options;
+        this.disk = disk;
         this.rows = new RowCache(options.rowCacheBytes());
         this.values = new ValueCache(options.valueCacheBytes());
-        this.live = attached(OpenStore.open(folder.live(), clusterId, options, rows));
+        this.live = attached(OpenStore.open(folder.live(), clusterId, options, disk, rows));
     }
 
     private OpenStore attached(OpenStore opened) {
@@ -93,6 +97,14 @@ public final class Store implements AutoCloseable {
      * @throws StoreException when the folder holds another cluster's store, a newer format, or something unreadable
      */
     public static Store open(Path directory, String clusterId, StoreOptions options) {
+        return open(directory, clusterId, options, StoreDisk.UNLIMITED);
+    }
+
+    /**
+     * The same on a disk that the store must not fill. Until it is closed, the caller must keep {@link #limitCompactions} and
+     * {@link #throttleWrites} up to date.
+     */
+    public static Store open(Path directory, String clusterId, StoreOptions options, StoreDisk disk) {
         CheckpointManifest.requireLine("a cluster id", clusterId);
         StoreFolder folder = new StoreFolder(directory);
         folder.recover();
@@ -103,7 +115,7 @@ public final class Store implements AutoCloseable {
             folder.promote();
             folder.discard();
         }
-        return new Store(folder, clusterId, options);
+        return new Store(folder, clusterId, options, disk);
     }
 
     /**
@@ -307,11 +319,14 @@ public final class Store implements AutoCloseable {
      * CheckpointManifest} tells which.
      *
      * @param directory must not exist; the folder above it must
-     * @throws StoreException when it exists or storage fails, then the store itself goes on; or when applying failed before
+     * @throws StoreException when it exists, the disk has no space or storage fails, then the store itself goes on; or when applying
+     *     failed before
      */
     public void checkpoint(Path directory) {
         if (Files.exists(directory)) {
             throw new StoreException("the checkpoint folder " + directory + " exists already");
+        } else if (figures().flushBytes() >= disk.freeBytes()) {
+            throw new StoreException("the disk has no space to flush the store; delete other files");
         }
         run(live -> live.checkpoint(directory));
     }
@@ -348,7 +363,7 @@ public final class Store implements AutoCloseable {
             folder.retire();
             folder.promote();
             rows.clear();
-            live = attached(OpenStore.open(folder.live(), clusterId, options, rows));
+            live = attached(OpenStore.open(folder.live(), clusterId, options, disk, rows));
             closed = false;
         } finally {
             inUse.writeLock().unlock();
@@ -366,7 +381,7 @@ public final class Store implements AutoCloseable {
     private void prepare(Path checkpoint) {
         try {
             folder.stage(checkpoint);
-            OpenStore.open(folder.staging(), clusterId, options, rows)
+            OpenStore.open(folder.staging(), clusterId, options, disk, rows)
                     .database()
                     .close();
         } catch (StoreException e) {
@@ -401,8 +416,8 @@ public final class Store implements AutoCloseable {
         return use(live -> live.collector().step(urgency));
     }
 
-    /** Has no compaction begin that may write more than so many bytes. Any thread. */
-    public void limitCompactions(long bytes) {
+    /** See {@link DatabaseFiles#limitCompactions}. One thread at a time. */
+    public void limitCompactions(LongSupplier bytes) {
         run(live -> live.database().files().limitCompactions(bytes));
     }
 
@@ -467,7 +482,10 @@ public final class Store implements AutoCloseable {
         return values.misses();
     }
 
-    /** Puts everything applied on disk and frees everything native. A second call does nothing. */
+    /**
+     * Puts everything applied on disk and frees everything native. If the {@link StoreDisk} has no space for that, the store is left as
+     * after a crash. A second call does nothing.
+     */
     @Override
     public void close() {
         live.database().files().stopReclaiming();
@@ -476,7 +494,9 @@ public final class Store implements AutoCloseable {
             if (!closed) {
                 closed = true;
                 try (Database database = live.database()) {
-                    database.flush();
+                    if (disk.canMakeFiles() && database.files().figures().flushBytes() < disk.freeBytes()) {
+                        database.flush();
+                    }
                 }
             }
         } finally {

@@ -105,7 +105,7 @@ class GarbageCollectionTest {
         fill(0, 3);
         delete(key -> key % 10 != 0, 3);
         Set<Path> files = blobFiles();
-        store.limitCompactions(0);
+        store.limitCompactions(() -> 0);
         assertFalse(store.collectGarbage(Urgency.HIGHEST));
         assertEquals(files, blobFiles());
     }

@@ -30,6 +30,7 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.RowCache;
+import io.trivet.statemachine.storage.StoreDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -124,7 +125,8 @@ class StoreTest {
             }
             store.checkpoint(folder.resolve("copy"));
         }
-        OpenStore live = OpenStore.open(folder.resolve("copy"), "test", Rows.SMALL, new RowCache(1));
+        OpenStore live =
+                OpenStore.open(folder.resolve("copy"), "test", Rows.SMALL, StoreDisk.UNLIMITED, new RowCache(1));
         try (Batch batch = live.database().batch()) {
             batch.delete(Family.CHANGES, Keys.change(129, 0), Keys.change(1_001, 0));
             live.database().write(batch);

@@ -11,6 +11,7 @@ import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
@@ -39,7 +40,7 @@ public record Admission(
      *
      * @throws Refusal as {@link JoinRules} and {@link MarkExchange} decide
      */
-    public static Admission await(LocalNode local, Store store, Position position)
+    public static Admission await(LocalNode local, Store store, StorageSpace space, Position position)
             throws IOException, InterruptedException {
         Scheduler scheduler = local.scheduler();
         NodeConfig config = local.config();
@@ -58,8 +59,8 @@ public record Admission(
 
         DiskHealth health = new DiskHealth(scheduler);
         health.whenDamaged(folder.damage()::add);
-        RaftStorage storage = local.opened(
-                new RaftStorage(scheduler, config.limits(), folder.raft(), store, health, local.metrics()));
+        RaftStorage storage =
+                local.opened(new RaftStorage(scheduler, space, folder.raft(), store, health, local.metrics()));
         MarkExchange marks = local.opened(new MarkExchange(
                 scheduler,
                 config,

@@ -378,7 +378,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         thread.repeat(DiskMonitor.INTERVAL, monitor::check);
         local.timer("trivet-idle-disk")
                 .every(IdleDiskCheck.INTERVAL, new IdleDiskCheck(storage.health(), storage.folder()));
-        storage.space().start(storage.health()::damaged);
+        storage.space().startReclaiming(storage.health()::damaged);
     }
 
     /** The log, for writes and for linearizable reads. */

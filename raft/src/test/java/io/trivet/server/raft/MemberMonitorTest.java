@@ -24,7 +24,9 @@ import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.snapshot.SnapshotSchedule;
 import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.server.raft.storage.LogDisk;
 import io.trivet.server.raft.storage.RaftStorage;
+import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
@@ -84,7 +86,8 @@ class MemberMonitorTest {
                         new Member("n2", "two", other.toString(), "127.0.0.1:3")));
         Members members = new Members(store, formation, "one", config);
         Metrics metrics = new Metrics();
-        RaftStorage storage = new RaftStorage(clock, config.limits(), folder, store, new DiskHealth(clock), metrics);
+        StorageSpace space = new StorageSpace(clock, config.limits(), store, folder, new LogDisk.OfFolder(folder));
+        RaftStorage storage = new RaftStorage(clock, space, folder, store, new DiskHealth(clock), metrics);
         RaftSnapshots snapshots = new RaftSnapshots(clock, storage, store, "test", metrics);
         node.leads = true;
         context = RaftContext.open(

@@ -108,13 +108,14 @@ public final class Database implements RowSource, AutoCloseable {
         READ
     }
 
-    private Database(Path folder, StoreOptions options, Mode mode) throws RocksDBException {
+    private Database(Path folder, StoreOptions options, StoreDisk disk, Mode mode) throws RocksDBException {
         this.folder = folder;
         boolean opened = false;
         try {
             RocksOptions tuned = new RocksOptions(options, natives);
+            CompactionLimit limit = new CompactionLimit(tuned.fileManager(), disk, options);
             rocks = openRocks(tuned, mode);
-            files = new DatabaseFiles(this, rocks, tuned.fileManager(), natives);
+            files = new DatabaseFiles(this, rocks, limit, natives);
             opened = true;
         } finally {
             if (!opened) {
@@ -126,7 +127,7 @@ public final class Database implements RowSource, AutoCloseable {
     /** Makes an empty database in a folder that does not exist or is empty. */
     public static Database create(Path folder, StoreOptions options) {
         try {
-            return new Database(folder, options, Mode.CREATE);
+            return new Database(folder, options, StoreDisk.UNLIMITED, Mode.CREATE);
         } catch (RocksDBException e) {
             throw failed("create the store in " + folder, e);
         }
@@ -134,18 +135,23 @@ public final class Database implements RowSource, AutoCloseable {
 
     /** Opens a database that must exist and hold no family that this build does not know. */
     public static Database open(Path folder, StoreOptions options) {
-        return open(folder, options, Mode.OPEN);
+        return open(folder, options, StoreDisk.UNLIMITED);
+    }
+
+    /** The same on a disk that may be short of space. The caller must keep {@link DatabaseFiles#limitCompactions} up to date. */
+    public static Database open(Path folder, StoreOptions options, StoreDisk disk) {
+        return open(folder, options, disk, Mode.OPEN);
     }
 
     /** Opens a database as {@link #open} does, but only to read: nothing in the folder changes. */
     public static Database openToRead(Path folder, StoreOptions options) {
-        return open(folder, options, Mode.READ);
+        return open(folder, options, StoreDisk.UNLIMITED, Mode.READ);
     }
 
-    private static Database open(Path folder, StoreOptions options, Mode mode) {
+    private static Database open(Path folder, StoreOptions options, StoreDisk disk, Mode mode) {
         try {
             refuseUnknownFamilies(folder);
-            return new Database(folder, options, mode);
+            return new Database(folder, options, disk, mode);
         } catch (RocksDBException e) {
             StoreException failure = failed("open the store in " + folder, e);
             throw isIncomplete(e) ? new DamagedException(String.valueOf(failure.getMessage()), e) : failure;
@@ -204,6 +210,7 @@ public final class Database implements RowSource, AutoCloseable {
                 held.forEach(View::close);
                 held.clear();
             }
+            files.deleteReplaced();
             closed = true;
             natives.close();
         }

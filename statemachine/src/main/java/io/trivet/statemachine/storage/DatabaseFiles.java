@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
@@ -18,14 +19,10 @@ import org.rocksdb.CompactionOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileManager;
 import org.rocksdb.SstFileMetaData;
 
 /** What the files of a {@link Database} take, and the compactions that make them take less. Any thread, as the database. */
 public final class DatabaseFiles {
-    /** More than all table files will ever take. RocksDB would refuse writes beyond its limit, which is for compactions alone. */
-    private static final long UNREACHABLE_BYTES = 1L << 50;
-
     /** A line of the property {@code rocksdb.sstables}: the Java API tells the garbage of single blob files nowhere else. */
     private static final Pattern BLOB_FILE = Pattern.compile(
             "^blob_file_number: (\\d+) .*total_blob_bytes: (\\d+) .*garbage_blob_bytes: (\\d+)$", Pattern.MULTILINE);
@@ -35,9 +32,9 @@ public final class DatabaseFiles {
 
     private final Database database;
     private final RocksDB rocks;
-    private final SstFileManager fileManager;
+    private final CompactionLimit limit;
     private final CompactRangeOptions reclaiming;
-    private volatile long maxCompactionBytes = Long.MAX_VALUE;
+    private volatile Allowance allowance = new Allowance(Long.MAX_VALUE, 0);
     private final AtomicBoolean isThrottled = new AtomicBoolean(true);
 
     /**
@@ -55,13 +52,15 @@ public final class DatabaseFiles {
         }
     }
 
-    DatabaseFiles(Database database, RocksDB rocks, SstFileManager fileManager, NativeObjects natives) {
+    /** The last limit, and what was in memory then. */
+    private record Allowance(long bytes, long memoryBytes) {}
+
+    DatabaseFiles(Database database, RocksDB rocks, CompactionLimit limit, NativeObjects natives) {
         this.database = database;
         this.rocks = rocks;
-        this.fileManager = fileManager;
+        this.limit = limit;
         this.reclaiming = natives.keep(
                 new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
-        fileManager.setCompactionBufferSize(UNREACHABLE_BYTES);
     }
 
     public StoreFigures figures() {
@@ -146,7 +145,8 @@ public final class DatabaseFiles {
 
     /** How many more bytes may be written before files are deleted, beside what is in memory. Negative if that does not fit. */
     long spareBytes() {
-        return maxCompactionBytes - sum("rocksdb.size-all-mem-tables");
+        Allowance last = allowance;
+        return last.bytes() - Math.max(0, sum("rocksdb.size-all-mem-tables") - last.memoryBytes());
     }
 
     /** Over all families. */
@@ -186,11 +186,24 @@ public final class DatabaseFiles {
         }
     }
 
-    /** Has no compaction begin of files that take more than so many bytes, as it may write as much. */
-    public void limitCompactions(long bytes) {
-        database.checkOpen();
-        maxCompactionBytes = bytes;
-        fileManager.setMaxAllowedSpaceUsage(fileManager.getTotalSize() + UNREACHABLE_BYTES + Math.max(0, bytes));
+    /**
+     * Limits what compactions may write in all until the next call. Each counts as much as its input. With little space, the files that
+     * they replace stay until then. One thread at a time.
+     *
+     * @param bytes measures the space, beside what a flush needs
+     */
+    public void limitCompactions(LongSupplier bytes) {
+        long inMemory = sum("rocksdb.size-all-mem-tables");
+        allowance = new Allowance(ask("a limit", () -> limit.renew(rocks, bytes)), inMemory);
+    }
+
+    /** Deletes the files that {@link #limitCompactions} has kept. For the thread that closes the database. */
+    void deleteReplaced() {
+        try {
+            limit.deleteDeferred(rocks);
+        } catch (RocksDBException e) {
+            // RocksDB deletes them when it is opened again.
+        }
     }
 
     /**

@@ -31,6 +31,9 @@ final class RocksOptions {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int INFO_LOGS = 3;
 
+    /** Each flush extends the manifest, and each checkpoint copies it. RocksDB allows more if the store has very many files. */
+    private static final long MANIFEST_BYTES = 1 << 20;
+
     /** Normal levels have ten times as much as the one above; so a compaction of a file or two is below this. */
     private static final long MAX_COMPACTION_BYTES = 512L << 20;
 
@@ -104,6 +107,9 @@ final class RocksOptions {
                 .setErrorIfExists(create)
                 .setCreateMissingColumnFamilies(create)
                 .setSstFileManager(fileManager)
+                // It would take up to 70 MiB more for a compaction than the CompactionLimit counts.
+                .setAllowFAllocate(false)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
                 .setParanoidChecks(true)

@@ -20,4 +20,12 @@ public record StoreFigures(
         long compactionBytes,
         long runningFlushes,
         long runningCompactions,
-        boolean writesStopped) {}
+        boolean writesStopped) {
+    /** The files of a flush take some space also where they have hardly any rows. */
+    private static final long FLUSH_OVERHEAD = 2 << 20;
+
+    /** How much space a flush needs at most. After one that does not fit, the store refuses all writes. */
+    public long flushBytes() {
+        return memoryTableBytes + FLUSH_OVERHEAD;
+    }
+}

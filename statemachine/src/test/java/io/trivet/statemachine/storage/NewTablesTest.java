@@ -32,9 +32,9 @@ class NewTablesTest {
             }
             database.flush();
             database.files().compact(Family.LATEST);
-            database.files().limitCompactions(3 << 20);
 
             for (byte key = 0; key < FLUSHES; key++) {
+                database.files().limitCompactions(() -> 3 << 20);
                 try (Batch batch = database.batch()) {
                     batch.delete(Family.LATEST, new byte[] {key});
                     batch.put(Family.LATEST, new byte[] {OLD_ROWS}, row);

@@ -94,7 +94,7 @@ public final class SnapshotSchedule implements Runnable {
         // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
         boolean wanted = isRequested || (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
         isRequested = false;
-        if (!wanted || postponed || running || now - retryAt < 0 || !space.canMakeFiles()) {
+        if (!wanted || postponed || running || now - retryAt < 0 || (space.isTight() && !space.canFlush())) {
             return;
         }
         running = true;

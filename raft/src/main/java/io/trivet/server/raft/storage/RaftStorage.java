@@ -1,7 +1,6 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.metrics.Metrics;
@@ -33,18 +32,12 @@ public final class RaftStorage implements LogState, AutoCloseable {
      * @param folder the node's {@code raft} directory
      */
     public RaftStorage(
-            Scheduler scheduler,
-            NodeConfig.Limits limits,
-            Path folder,
-            Store store,
-            DiskHealth health,
-            Metrics metrics) {
+            Scheduler scheduler, StorageSpace space, Path folder, Store store, DiskHealth health, Metrics metrics) {
         this.folder = folder;
         this.store = store;
         this.metrics = new WriteMetrics(metrics);
         this.health = health;
-        this.space =
-                new StorageSpace(scheduler, limits, store, DataFiles.snapshots(folder), new LogDisk.OfFolder(folder));
+        this.space = space;
         this.log = new JRaftLogStorage(scheduler, DataFiles.log(folder), this.metrics, commitIndexAdvancer, health);
         this.meta = new RaftMeta(folder, health.vote(), this::isNew);
     }
@@ -138,6 +131,6 @@ public final class RaftStorage implements LogState, AutoCloseable {
     /** Called before JRaft's node stops, which closes the files. May be called again. */
     @Override
     public void close() {
-        space.close();
+        space.stopReclaiming();
     }
 }

@@ -44,9 +44,6 @@ public final class StorageSpace implements AutoCloseable {
     /** Fewer bytes are not compacted: that would free hardly any space, and end watches that want to resume. */
     private static final long SHORT_PAST = 8 << 20;
 
-    /** The files of a flush take some space also where they have hardly any rows. */
-    private static final long FLUSH_OVERHEAD = 2 << 20;
-
     /** A disk that is filled as fast as it writes must not be full before it is looked at. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -71,6 +68,7 @@ public final class StorageSpace implements AutoCloseable {
     private volatile boolean tight;
     private volatile long reserve;
     private long flushed; // the reclaimer's
+    private boolean closed; // guarded by this
 
     /**
      * Knows of no shortage before the first {@link #look}.
@@ -78,24 +76,40 @@ public final class StorageSpace implements AutoCloseable {
      * @param snapshots the folder of the snapshots
      */
     public StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk) {
+        this(scheduler, limits, store, snapshots, disk, new InodeMonitor(scheduler, disk));
+    }
+
+    StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk, InodeMonitor inodes) {
         this.limits = limits;
         this.store = store;
         this.snapshots = snapshots;
         this.disk = disk;
-        this.inodes = new InodeMonitor(scheduler, disk);
+        this.inodes = inodes;
         this.timer = scheduler.timer("trivet-space");
         this.reclaimer = scheduler.timer("trivet-reclaim");
     }
 
+    /** Looks at the disk and the store, now and until it is closed. */
+    void monitor() {
+        timer.repeat(look(), this::lookUnlessClosed);
+    }
+
+    private synchronized Duration lookUnlessClosed() {
+        return closed ? INTERVAL : look();
+    }
+
     /**
-     * Looks at the disk and the store from now on, and has the store give back space: the more, the less there is.
+     * Has the store give back space from now on: the more, the less there is.
      *
      * @param damaged receives what is found to be damaged on the way
      */
-    public void start(Consumer<DamagedException> damaged) {
-        timer.repeat(INTERVAL, this::look);
+    public void startReclaiming(Consumer<DamagedException> damaged) {
         reclaimer.every(RECLAIM_INTERVAL, this::reclaim);
         reclaimer.repeat(RECLAIM_INTERVAL, () -> collectGarbage(damaged) ? COLLECT_PAUSE : RECLAIM_INTERVAL);
+    }
+
+    void stopReclaiming() {
+        reclaimer.close();
     }
 
     /** The thread on which space is freed. That may take long. */
@@ -132,10 +146,11 @@ public final class StorageSpace implements AutoCloseable {
     /** Looks at the disk and the store. One thread at a time. Returns how long until that is due again. */
     public Duration look() {
         Inodes files = inodes.refresh();
-        long free = freeBytes();
         StoreFigures figures = store.figures();
         long taken = figures.tableBytes();
         long kept = reserveBeside(taken, limits, disk);
+        store.limitCompactions(() -> forCompactions(figures, kept));
+        long free = freeBytes();
         long most = limits.maxStoreBytes();
         boolean wasShort = !shortage.isEmpty();
         long needed = wasShort ? kept + kept / MARGIN : kept;
@@ -151,10 +166,6 @@ public final class StorageSpace implements AutoCloseable {
             found = "its store takes " + mebibytes(taken) + " of " + mebibytes(most)
                     + " (limits.max_store); delete keys, or raise the limit";
         }
-        // The rest is for the log, and for what is in memory. Only compactions give space back, so they always get a
-        // share.
-        long forCompactions = Math.max(free - kept / 8, (free - figures.memoryTableBytes() - FLUSH_OVERHEAD) / 2);
-        store.limitCompactions(canMakeFiles() ? forCompactions : 0);
         tight = !found.isEmpty() || free < kept + kept / 4 || taken > most - most / MARGIN;
         reserve = kept;
         shortage = found;
@@ -166,6 +177,12 @@ public final class StorageSpace implements AutoCloseable {
         store.throttleWrites(found.isEmpty());
         boolean isAmple = Math.min(free - needed, most - taken) > MOST_IN_LONG_INTERVAL;
         return isAmple ? LONG_INTERVAL : INTERVAL;
+    }
+
+    /** The rest is for a flush and for the log. Only compactions give space back, so they always get a share. */
+    private long forCompactions(StoreFigures figures, long kept) {
+        long spare = freeBytes() - figures.flushBytes();
+        return canMakeFiles() ? Math.max(spare - kept / 8, spare / 2) : 0;
     }
 
     /**
@@ -214,7 +231,7 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** Whether there are inodes for a flush, a compaction or a snapshot. Without them the attempt would end the node. */
-    public boolean canMakeFiles() {
+    private boolean canMakeFiles() {
         return !inodes.last().areExhausted();
     }
 
@@ -223,8 +240,8 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** Whether what is in memory fits on the disk. If it did not, the attempt would end the node. */
-    private boolean canFlush(StoreFigures figures) {
-        return canMakeFiles() && freeBytes() > figures.memoryTableBytes() + FLUSH_OVERHEAD;
+    public boolean canFlush() {
+        return canMakeFiles() && freeBytes() > store.figures().flushBytes();
     }
 
     /** During a shortage, has the store give back the space of deleted rows. One thread at a time, which it may block for long. */
@@ -232,11 +249,11 @@ public final class StorageSpace implements AutoCloseable {
         StoreFigures figures = store.figures();
         long changes = store.revision() + store.compactedRevision();
         boolean mayBeFull = figures.tableBytes() + figures.memoryTableBytes() > limits.maxStoreBytes();
-        if ((mayBeFull || !shortage.isEmpty()) && changes != flushed && canFlush(figures)) {
+        if ((mayBeFull || !shortage.isEmpty()) && changes != flushed && canFlush()) {
             store.flush();
             flushed = changes;
         }
-        if (!shortage.isEmpty() && canFlush(store.figures()) && mayRewrite()) { // a compaction flushes first
+        if (!shortage.isEmpty() && canFlush() && mayRewrite()) { // a compaction flushes first
             store.reclaim();
         }
     }
@@ -268,7 +285,7 @@ public final class StorageSpace implements AutoCloseable {
      * @param logBytes how long the log is
      */
     public boolean needsSnapshot(long logBytes) {
-        return tight && logBytes + supersededBytes() > worthASnapshot() && canFlush(store.figures());
+        return tight && logBytes + supersededBytes() > worthASnapshot() && canFlush();
     }
 
     /** Snapshots share files with the store, by hard links, until the store has replaced them. A download is no such file. */
@@ -291,8 +308,10 @@ public final class StorageSpace implements AutoCloseable {
         }
     }
 
+    /** Waits for a look that is under way, so that the store can be closed next. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         timer.close();
         reclaimer.close();
     }

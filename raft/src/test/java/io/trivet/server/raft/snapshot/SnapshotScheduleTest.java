@@ -192,6 +192,16 @@ class SnapshotScheduleTest {
     }
 
     @Test
+    void when_theFlushDoesNotFit_then_theSnapshotWaitsForSpace() {
+        apply(ENTRIES);
+        disk.freeBytes = 1 << 20;
+        space.look();
+        assertEquals(0, run());
+        disk.freeBytes = 10 << 20;
+        assertEquals(1, run());
+    }
+
+    @Test
     void when_memberCatchesUpForLong_then_theLogStaysBounded() {
         update(Role.LEARNER, 4);
         apply(10 * ENTRIES - 1);

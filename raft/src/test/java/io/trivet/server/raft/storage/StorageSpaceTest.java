@@ -109,7 +109,8 @@ class StorageSpaceTest {
         store.flush();
         StorageSpace space = space(2048 * MIB);
         look(space, 46);
-        space.start(damage -> {});
+        space.monitor();
+        space.startReclaiming(damage -> {});
 
         apply(new Command.Delete(new byte[] {1}, Condition.ALWAYS));
         apply(new Command.Compact(store.revision()));

@@ -1,0 +1,14 @@
+package io.trivet.statemachine.storage;
+
+/** The space that is left for a store's files. Thread-safe. */
+public interface StoreDisk {
+    /** For tools, which should fail on a full disk rather than wait for space. */
+    StoreDisk UNLIMITED = () -> Long.MAX_VALUE;
+
+    long freeBytes();
+
+    /** Whether there are inodes for a flush or a compaction. */
+    default boolean canMakeFiles() {
+        return true;
+    }
+}
