@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,6 +157,37 @@ class MigrateCommandTest {
         assertEquals(201, node.send("PUT", "/v1/kv/own", "x").statusCode());
         Run ended = following.get(1, TimeUnit.MINUTES);
         assertTrue(ended.code == 9 && ended.err.contains("aborted"), ended::toString);
+    }
+
+    @Test
+    void when_aWatchResumesAfterAnAbort_then_bothApisReportItAsCompacted() throws Exception {
+        CompletableFuture<Run> following =
+                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        awaitEqual();
+        long next = call(node, "kv/range", ALL).at("/header/revision").asLong() + 1;
+        assertEquals(0, migrate("--abort").code);
+        etcd.send("PUT", "/v1/kv/2", "later");
+        following.get(1, TimeUnit.MINUTES);
+        node.send("PUT", "/v1/kv/2", "own");
+
+        assertEquals(
+                410,
+                node.send("GET", "/v1/watch?prefix=&until=now&from=" + next, null)
+                        .statusCode());
+        HttpRequest watch = HttpRequest.newBuilder(node.uri("/v3/watch"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"create_request\":{\"key\":\"Mg==\",\"start_revision\":" + next + "}}"))
+                .build();
+        try (Stream<String> lines = HttpClient.newHttpClient()
+                .send(watch, HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            String afterCreation = lines.skip(1).findFirst().orElseThrow();
+            assertEquals(
+                    next + 1,
+                    JSON.readTree(afterCreation).at("/result/compact_revision").asLong(),
+                    afterCreation);
+        }
     }
 
     @Test

@@ -157,7 +157,8 @@ final class Applier {
             pending.write();
         }
         pending.begin(proposal, entry.term());
-        if (writes.get(0).command() instanceof Command.Compact compact) {
+        if (writes.get(0).command() instanceof Command.Compact compact
+                && (pending.level() < Level.EIGHTH_RELEASE || pending.useToken(writes.get(0)))) {
             return List.of(compact(entry, compact, pending));
         } else if (writes.get(0).command() instanceof Command.TakeOver takeOver) {
             return List.of(takeOver(entry, takeOver, pending));

@@ -4,6 +4,7 @@ import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.MigrationStep;
 import io.trivet.statemachine.command.MigrationStep.CopiedLease;
 import io.trivet.statemachine.command.MigrationStep.Position;
@@ -263,7 +264,10 @@ final class Migrating {
 
     private @Nullable Reason abort() {
         Meta.forgetHistory(database, batch, pending.state());
-        moveTo(Migration.ABORTED, new Position(pending.state().revision(), FIRST_KEY));
+        // In each step, because a client may have read what the last one has left.
+        boolean takesRevision =
+                pending.level() >= Level.EIGHTH_RELEASE && pending.state().keys() > 0;
+        moveTo(Migration.ABORTED, new Position(pending.state().revision() + (takesRevision ? 1 : 0), FIRST_KEY));
         try (View view = database.view();
                 Cursor rows = view.rows(Family.LATEST)) {
             if (rows.hasRow()) {

@@ -1,5 +1,6 @@
 package io.trivet.statemachine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccountsTest {
     @TempDir
@@ -51,6 +54,37 @@ class AccountsTest {
             store.apply(List.of(
                     TestLog.entry(index + 1, new Command.DeleteToken("t" + i)),
                     TestLog.entry(index + 2, TestLog.put("secret", "t" + i))));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, revoke t, 3", "9, revoke t, 2", "8, at 2000, 3", "9, at 2000, 2"})
+    void when_aTokenEndsBeforeItsCompactionIsApplied_then_level9RefusesIt(int level, String end, long compacted) {
+        try (Store store = Store.open(folder.resolve("live"), "test", Rows.SMALL)) {
+            Script script = new Script(store);
+            Stream.of(
+                            "level " + level,
+                            "at 1000",
+                            "token t ttl 500",
+                            "put a 1",
+                            "put a 2",
+                            "by t 2 compact 2",
+                            end,
+                            "by t 2 compact 3")
+                    .forEach(line -> script.run(List.of(line)));
+            assertEquals(compacted, store.compactedRevision());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 2", "9, 0"})
+    void when_authenticationIsOnBeforeACompactionIsApplied_then_level9RefusesIt(int level, long compacted) {
+        try (Store store = Store.open(folder.resolve("live"), "test", Rows.SMALL)) {
+            Script script = new Script(store);
+            Stream.of("level " + level, "put a 1", "account 1 auth on", "compact 2")
+                    .forEach(line -> script.run(List.of(line)));
+            assertEquals(compacted, store.compactedRevision());
+            assertTrue(script.run(List.of("compact 0")).startsWith("Compacted"), "a leader's empty entry");
         }
     }
 

@@ -181,9 +181,9 @@ class GoldenBytesTest {
         requireOutcome("01" + "ff" + "0000000000000009" + "00000004" + "66756c6c", new Outcome.OutOfSpace(9, "full"));
         StoreException tooHigh = assertThrows(
                 StoreException.class,
-                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "09"))));
+                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0a"))));
         assertEquals(
-                "the cluster was raised to level 9, this build understands up to 8: upgrade this node",
+                "the cluster was raised to level 10, this build understands up to 9: upgrade this node",
                 tooHigh.getMessage());
     }
 
@@ -375,6 +375,7 @@ class GoldenBytesTest {
         requireTimed("06", "05" + "06", new Command.RaiseLevel(6));
         requireTimed("06", "05" + "07", new Command.RaiseLevel(7));
         requireTimed("06", "05" + "08", new Command.RaiseLevel(8));
+        requireTimed("06", "05" + "09", new Command.RaiseLevel(9));
         requireTimed(
                 "06",
                 "15" + "0000000000000007" + "00000000000003e8" + "00000002" + "3173",
@@ -611,11 +612,23 @@ class GoldenBytesTest {
     }
 
     @Test
+    void when_theClusterItselfCompacts_then_bytesAreGolden() {
+        String head = "06" + "0000000000000001" + "0000000000000000" + "00000001";
+        String root = "14" + "00000004" + "726f6f74" + "0000000000000000";
+        String compact = "03" + "0000000000000007";
+        assertArrayEquals(
+                hex(head + compact), ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 8))), 8));
+        assertArrayEquals(
+                hex(head + root + compact),
+                ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 9))), 9));
+    }
+
+    @Test
     void when_proposalIsNotAllowed_then_encodingThrows() {
         List<Proposal> wrong = List.of(
                 new Proposal(-1, new Command.Compact(1)),
                 new Proposal(1, new Command.RaiseLevel(1)),
-                new Proposal(1, new Command.RaiseLevel(9)),
+                new Proposal(1, new Command.RaiseLevel(10)),
                 new Proposal(1, writes(new Command.TakeOver(1, Membership.NONE), put(IN))),
                 new Proposal(1, List.of()),
                 new Proposal(1, writes(put(IN), new Command.Compact(1))),

@@ -46,6 +46,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steps of a migration. After each the store must agree with itself. */
 class MigrationTest {
@@ -257,7 +259,25 @@ class MigrationTest {
         }
         assertEquals(0, store.keys());
         assertEquals(List.of(), store.view(view -> view.leases(0, 9)));
-        assertEquals(51, apply(TestLog.put("a", "y")).revision());
+        assertEquals(52, apply(TestLog.put("a", "y")).revision());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 50, 50", "9, 51, 52"})
+    void when_anAbortDeletesRecordsInSteps_then_eachTakesARevisionAtLevel9(int level, long first, long last) {
+        store.clear();
+        apply(new Command.RaiseLevel(level));
+        List<CopiedRecord> records = IntStream.range(0, 5_001)
+                .mapToObj(i -> record("k" + i, 1, 1, 1, 0, ""))
+                .toList();
+        step(new Begin(50));
+        step(new Copy(new Position(50, FIRST), new Position(50, null), records));
+        step(new Abort());
+        assertEquals(List.of(1L, first, first + 1), List.of(store.keys(), store.revision(), store.firstChange()));
+        while (store.migration() != null) {
+            step(new Abort());
+        }
+        assertEquals(List.of(0L, last, last + 1), List.of(store.keys(), store.revision(), store.firstChange()));
     }
 
     @Test
@@ -278,10 +298,11 @@ class MigrationTest {
     }
 
     private void copyLong(String letter) {
-        step(new Begin(50));
+        long revision = store.revision();
+        step(new Begin(revision));
         step(new Copy(
-                new Position(50, FIRST),
-                new Position(50, null),
+                new Position(revision, FIRST),
+                new Position(revision, null),
                 List.of(record("k", 1, 1, 1, 0, letter.repeat(2_000)))));
     }
 

@@ -75,7 +75,8 @@ final class Model {
     }
 
     private Outcome apply(Write write) {
-        if (write.token() != null && !tokens.isCurrent(write.token())) {
+        boolean isChecked = level >= 9 || !(write.command() instanceof Command.Compact);
+        if (isChecked && write.token() != null && !tokens.isCurrent(write.token())) {
             return new Outcome.NotPossible(revision, Outcome.Reason.TOKEN_CHANGED, 0);
         }
         token = write.token();

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * The commands of {@link ScriptTest}. Words stand for keys and values; {@code ''} is an empty one.
  *
  * <pre>
- * put K V [L] [if absent | if exists | if R…]     delete K [if …]     compact R     level     audit
+ * put K V [L] [if absent | if exists | if R…]     delete K [if …]     compact R     level [N]     audit
  * at T [term N]                               the cluster's time from now on, and the leader's term
  * grant TTL [id N]     renew lease N     end lease N     expire
  *                                             leases are numbered from 1; the last ends what is over, as a leader does
@@ -232,7 +232,7 @@ final class Script {
             case "expire" -> expire();
             case "delete" -> new Command.Delete(words.bytes(), condition(words));
             case "compact" -> new Command.Compact(words.number());
-            case "level" -> new Command.RaiseLevel(Level.NEWEST);
+            case "level" -> new Command.RaiseLevel(words.hasNext() ? (int) words.number() : Level.NEWEST);
             case "lock" -> {
                 byte[] key = words.bytes();
                 byte[] who = words.bytes();

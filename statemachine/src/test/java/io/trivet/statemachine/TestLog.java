@@ -122,10 +122,13 @@ public final class TestLog {
     /** Some are bound to a token, an idempotency key or a lock, or to several of them. */
     private Write write() {
         Command command = commands.next();
-        if (!commands.isRaised() || command instanceof Command.Compact || command instanceof Command.RaiseLevel) {
+        if (!commands.isRaised() || command instanceof Command.RaiseLevel) {
             return new Write(command);
         }
         String token = "t" + random.nextInt(3);
+        if (command instanceof Command.Compact) {
+            return new Write(command, random.nextInt(3) == 0 ? commands.version(token) : null, null, null);
+        }
         return new Write(
                 command,
                 random.nextInt(15) == 0 ? commands.version(token) : null,

@@ -7,7 +7,6 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -80,8 +79,8 @@ public final class Retention implements AutoCloseable {
         if (!log.isLeader() || store.compactedRevision() >= target) {
             return CompletableFuture.completedFuture(null);
         }
-        Command step = new Command.Compact(store.view(view -> view.compactionStep(target)));
-        return log.propose(new Write(step), Deadline.after(TIMEOUT, scheduler), Runnable::run)
+        Write step = Write.ownCompaction(store.view(view -> view.compactionStep(target)), store.level());
+        return log.propose(step, Deadline.after(TIMEOUT, scheduler), Runnable::run)
                 .thenComposeAsync(compacted -> compactTo(target), timer);
     }
 

@@ -35,8 +35,11 @@ public class AppliedLog implements ReplicatedLog {
     }
 
     public Outcome apply(List<Command> commands) {
-        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(
-                new Proposal(0, now, commands.stream().map(Write::new).toList())));
+        return applyWrites(commands.stream().map(Write::new).toList());
+    }
+
+    private Outcome applyWrites(List<Write> writes) {
+        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(0, now, writes)));
         Entry entry = new Entry(store.appliedIndex() + 1, term, data);
         return store.apply(List.of(entry)).get(0).get(0);
     }
@@ -44,9 +47,7 @@ public class AppliedLog implements ReplicatedLog {
     @Override
     public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
         proposed.add(write.command());
-        return losesWrites
-                ? new CompletableFuture<>()
-                : CompletableFuture.completedFuture(apply(List.of(write.command())));
+        return losesWrites ? new CompletableFuture<>() : CompletableFuture.completedFuture(applyWrites(List.of(write)));
     }
 
     @Override

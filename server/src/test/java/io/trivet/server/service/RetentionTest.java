@@ -6,8 +6,10 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.RecordedLog;
 import java.nio.file.Path;
@@ -62,6 +64,14 @@ class RetentionTest {
         assertEquals(0, store.compactedRevision());
         compact(Duration.ZERO, Long.MAX_VALUE, true);
         assertEquals(4_900, store.compactedRevision(), "it is compacted after the restart");
+    }
+
+    @Test
+    void when_authenticationIsOn_then_itStillCompacts() {
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        log.apply(List.of(new Command.ChangeAccounts(store.accounts().revision(), new AccountChange.Enable(true))));
+        compact(Duration.ZERO, Long.MAX_VALUE, true);
+        assertEquals(4_900, store.compactedRevision());
     }
 
     @Test

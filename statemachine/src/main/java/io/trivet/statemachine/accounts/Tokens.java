@@ -98,11 +98,14 @@ public final class Tokens {
         return token.equals(TokenVersion.ROOT) || isCurrent(token, time);
     }
 
-    /** Whether members write it by themselves. Clients that change members were checked before. */
+    /**
+     * Whether members write it by themselves. Clients that change members were checked before. A compaction that changes something may be
+     * a client's: see {@link Write#ownCompaction}.
+     */
     private static boolean isOfCluster(Command command) {
         return command instanceof Command.Expire
                 || command instanceof Command.KeepWaiting
-                || command instanceof Command.Compact
+                || (command instanceof Command.Compact compact && compact.revision() == 0)
                 || command instanceof Command.ChangeMembers
                 || command instanceof Command.RaiseLevel;
     }

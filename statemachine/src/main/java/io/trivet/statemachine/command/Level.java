@@ -18,6 +18,8 @@ package io.trivet.statemachine.command;
  *       for their metrics
  *   <li>the sixth release: long values are stored apart from their rows, locks have an index, replicas are compared by {@link Command.Check},
  *       and etcd is copied by {@link Command.Migrate}
+ *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, and the token of a
+ *       {@link Command.Compact} is checked
  * </ol>
  */
 public final class Level {
@@ -42,11 +44,14 @@ public final class Level {
     /** That of the fifth release. */
     public static final int FIFTH_RELEASE = 7;
 
-    /** That of the sixth release. */
+    /** That of the sixth and the seventh release. */
     public static final int SIXTH_RELEASE = 8;
 
+    /** That of the eighth release. */
+    public static final int EIGHTH_RELEASE = 9;
+
     /** That of this build. */
-    public static final int NEWEST = SIXTH_RELEASE;
+    public static final int NEWEST = EIGHTH_RELEASE;
 
     private Level() {}
 }

@@ -190,7 +190,10 @@ public sealed interface MigrationStep {
         }
     }
 
-    /** Deletes some of what was copied, from whichever source. When nothing is left, it opens the store for clients' writes. */
+    /**
+     * Deletes some of what was copied, from whichever source. When nothing is left, it opens the store for clients' writes. From
+     * {@link Level#EIGHTH_RELEASE} on, deleting records takes a revision. That is compacted at once, so no watch resumes across it.
+     */
     record Abort() implements MigrationStep {
         private static final int KIND = 7;
 

@@ -22,6 +22,16 @@ public record Write(
         this(command, null, null, null);
     }
 
+    /**
+     * A compaction by the cluster itself. Its token tells it from that of a client, which was sent just before authentication was turned on.
+     *
+     * @param level the cluster's
+     */
+    public static Write ownCompaction(long revision, int level) {
+        TokenVersion token = level >= Level.EIGHTH_RELEASE ? TokenVersion.ROOT : null;
+        return new Write(new Command.Compact(revision), token, null, null);
+    }
+
     /** The {@link Level} that a cluster must have for this to get into its log. */
     public int level() {
         int level = command.level();

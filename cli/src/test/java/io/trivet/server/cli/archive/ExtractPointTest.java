@@ -17,10 +17,12 @@ import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.MigrationStep;
+import io.trivet.statemachine.command.MigrationStep.Position;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -178,6 +180,24 @@ class ExtractPointTest extends WithHistory {
             old.segment();
 
             assertEquals(old.digest(4), commands.digest("--latest --timeline old"));
+        }
+    }
+
+    @Test
+    void when_aMigrationWasAborted_then_theCopyIsTheRevisionBefore() throws Exception {
+        try (PlayedHistory moved = new PlayedHistory(commands.archive, "moved/abc-1")) {
+            List<CopiedRecord> records = List.of(new CopiedRecord(bytes("a"), 9, 9, 1, 0, bytes("1")));
+            moved.base();
+            Stream.of(
+                            new MigrationStep.Begin(9),
+                            new MigrationStep.Copy(new Position(9, new byte[0]), new Position(9, null), records),
+                            new MigrationStep.Abort(),
+                            new MigrationStep.Abort())
+                    .forEach(step -> moved.write(new Command.Migrate(7, step)));
+            moved.segment();
+
+            assertEquals(moved.digest(3), commands.digest("--revision 9 --timeline moved"));
+            assertEquals(moved.digest(5), commands.digest("--revision 10 --timeline moved"));
         }
     }
 

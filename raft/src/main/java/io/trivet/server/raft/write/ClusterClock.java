@@ -7,6 +7,7 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.List;
@@ -79,15 +80,24 @@ public final class ClusterClock {
 
     /**
      * The entry for writes that this node appends as the leader. It has the cluster's time if a write needs it, or has an
-     * idempotency key, which is kept for a day of that time. A compaction never has it: members of 0.6.0 would not store it.
+     * idempotency key, which is kept for a day of that time.
+     *
+     * @param level the cluster's
      */
-    public Proposal stamp(List<Write> writes, long wallMillis) {
+    public Proposal stamp(List<Write> writes, long wallMillis, int level) {
         boolean needsTime = false;
         for (Write write : writes) {
-            needsTime |= !(write.command() instanceof Command.Compact)
-                    && (write.level() >= Level.EXPIRY || write.idempotencyKey() != null);
+            needsTime |= needsTime(write, level);
         }
         return new Proposal(Math.max(0, wallMillis), needsTime ? millis() : 0, writes);
+    }
+
+    private static boolean needsTime(Write write, int level) {
+        if (write.command() instanceof Command.Compact) {
+            // Only for a token that may have expired. Members of 0.6.0 would not store the time.
+            return level >= Level.EIGHTH_RELEASE && write.token() != null && !TokenVersion.ROOT.equals(write.token());
+        }
+        return write.level() >= Level.EXPIRY || write.idempotencyKey() != null;
     }
 
     /** Whether this node may say what time it is: it leads, and has applied what leaders before it have said. */

@@ -65,7 +65,8 @@ public final class RaftSender implements WriteSender {
     }
 
     private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {
-        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis()), store.level());
+        int level = store.level();
+        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis(), level), level);
         metrics.appending(writes.size());
         return node.append(entry);
     }

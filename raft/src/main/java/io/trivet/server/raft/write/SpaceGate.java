@@ -68,7 +68,7 @@ record SpaceGate(ClusterSpace space, Store store) {
         long past = revision - store.compactedRevision();
         return past == 0 || past > MAX_COMPACTED || !space.compactionFreesSpace()
                 ? CompletableFuture.completedFuture(List.of())
-                : append.apply(List.of(new Write(new Command.Compact(revision))));
+                : append.apply(List.of(Write.ownCompaction(revision, store.level())));
     }
 
     /** A write that was done before, and is sent again, adds nothing and gets the answer of then. */

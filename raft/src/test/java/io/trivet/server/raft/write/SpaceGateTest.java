@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.OwnCondition;
+import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +86,16 @@ class SpaceGateTest implements OwnCondition {
 
         shortage = "";
         assertInstanceOf(Outcome.Written.class, append(PUT));
+    }
+
+    @Test
+    void when_authenticationIsOn_then_deletionsAreStillCompacted() {
+        append(new Command.RaiseLevel(Level.NEWEST));
+        append(PUT);
+        append(new Command.ChangeAccounts(node.store.accounts().revision(), new AccountChange.Enable(true)));
+        shortage = "full";
+        append(List.of(new Write(DELETE, TokenVersion.ROOT, null, null)));
+        assertEquals(3, node.store.compactedRevision());
     }
 
     /** A watch can go on from it. */

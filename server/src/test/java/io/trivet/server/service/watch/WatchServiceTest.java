@@ -264,7 +264,7 @@ class WatchServiceTest {
                 Poll.until(watch::hasFailed);
                 FailureException end = assertThrows(FailureException.class, () -> watch.poll(() -> {}));
                 assertEquals(
-                        9,
+                        10,
                         assertInstanceOf(Failure.Compacted.class, end.failure()).compactedRevision());
             }
         }

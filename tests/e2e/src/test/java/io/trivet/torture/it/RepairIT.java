@@ -18,6 +18,7 @@ import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
+import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.fault.disk.DataFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -197,14 +198,17 @@ class RepairIT {
     @Test
     @Tag("gate:upgrades")
     void when_aDamagedNodeRunsTheSixthRelease_then_itGetsDataOnlyAsAMember() throws IOException {
-        try (LocalCluster cluster =
-                Clusters.start(ClusterSpec.of("repair-older", 3).with("raft.snapshot_log_entries", "10"))) {
+        ProjectRoot release = Release.V0_6.build();
+        ClusterSpec spec = ClusterSpec.of("repair-older", 3).with("raft.snapshot_log_entries", "10");
+        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
             NodeProcess leader = cluster.nodes().get(0);
             NodeProcess older = cluster.nodes().get(2);
+            older.install(release);
+            Clusters.revive(cluster);
+            cluster.awaitRaisedLevel(Clusters.PATIENCE);
             lead(leader);
             SnapshotFiles.awaitMore(cluster.nodes(), 3, () -> put(leader, "k", VALUE));
             older.kill9();
-            older.install(Release.V0_6.build());
             corruptSnapshotAndLog(older);
             older.start();
             assertEquals(VALUE, get(older, "k"));

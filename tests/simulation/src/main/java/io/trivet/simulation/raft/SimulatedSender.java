@@ -70,7 +70,8 @@ final class SimulatedSender implements WriteSender {
     /** As in JRaft, another thread appends the entry, and the member may have stopped leading by then. */
     @Override
     public CompletableFuture<List<Outcome>> append(List<Write> writes) {
-        byte[] entry = ProposalCodec.encode(clock.stamp(writes, wallMillis.getAsLong()), store.level());
+        int level = store.level();
+        byte[] entry = ProposalCodec.encode(clock.stamp(writes, wallMillis.getAsLong(), level), level);
         CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
         appendThread.execute(() -> {
             if (!member.isLeader()) {
