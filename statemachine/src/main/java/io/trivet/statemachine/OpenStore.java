@@ -1,6 +1,7 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -10,7 +11,6 @@ import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.GarbageCollector;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowCache;
-import io.trivet.statemachine.storage.StoreDisk;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.file.Path;

@@ -30,11 +30,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void when_classIsNotOneOfFewInStorage_then_itDoesNotKnowRocksDb() {
+    void when_classIsNotOneOfFew_then_itDoesNotKnowRocksDb() {
         noClasses()
                 .that(DescribedPredicate.not(
                         JavaClass.Predicates.belongToAnyOf(Database.class, DatabaseFiles.class, ImmutableFiles.class)
-                                .or(HasName.Predicates.nameMatching(".*\\.(Scan|RocksOptions|NativeObjects)(\\$.*)?"))))
+                                .or(HasName.Predicates.nameMatching(
+                                        ".*\\.(Scan|RocksOptions|NativeObjects|CompactionLimit)(\\$.*)?"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")

@@ -6,8 +6,10 @@ import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.CompactionLimit;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.OsError;
+import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.storage.RecentPuts.Put;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +47,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB, which only this package knows. Its write-ahead log is off, because the Raft log is one: what
+ * One RocksDB, which only this package reads and writes. Its write-ahead log is off, because the Raft log is one: what
  * was not flushed is lost with the process and applied again. All families flush together, so what is found after a crash
  * is the state right after some earlier {@link #write}.
  *
@@ -113,7 +115,7 @@ public final class Database implements RowSource, AutoCloseable {
         boolean opened = false;
         try {
             RocksOptions tuned = new RocksOptions(options, natives);
-            CompactionLimit limit = new CompactionLimit(tuned.fileManager(), disk, options);
+            CompactionLimit limit = new CompactionLimit(tuned.fileManager(), disk, options.writeBufferBytes());
             rocks = openRocks(tuned, mode);
             files = new DatabaseFiles(this, rocks, limit, natives);
             opened = true;

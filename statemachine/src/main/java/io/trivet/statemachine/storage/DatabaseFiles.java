@@ -2,6 +2,7 @@ package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.CompactionLimit;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.storage.StoreDisk;
+import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.nio.file.Path;
 

@@ -1,4 +1,4 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.disk;
 
 /** The space that is left for a store's files. Thread-safe. */
 public interface StoreDisk {

@@ -1,4 +1,4 @@
-package io.trivet.statemachine.storage;
+package io.trivet.statemachine.disk;
 
 import java.util.function.LongSupplier;
 import org.rocksdb.RocksDB;
@@ -12,7 +12,7 @@ import org.rocksdb.SstFileManager;
  * space, although a snapshot or a backup may have a hard link to it. Where that matters, files are deleted only just before the free
  * space is measured.
  */
-final class CompactionLimit {
+public final class CompactionLimit {
     /** Added to both sides of the comparison, because flushes would fail beyond the maximum itself. */
     private static final long UNREACHABLE_BYTES = 1L << 50;
 
@@ -26,14 +26,14 @@ final class CompactionLimit {
      * Must be made before the database is opened, which starts compactions. Until the first {@link #renew}, they need ample space: the
      * store and their input must fit into half of what the write buffers leave.
      */
-    CompactionLimit(SstFileManager manager, StoreDisk disk, StoreOptions options) {
+    public CompactionLimit(SstFileManager manager, StoreDisk disk, long writeBufferBytes) {
         this.manager = manager;
         manager.setCompactionBufferSize(UNREACHABLE_BYTES);
-        allow(0, disk.canMakeFiles() ? (disk.freeBytes() - 2 * options.writeBufferBytes()) / 2 : 0);
+        allow(0, disk.canMakeFiles() ? (disk.freeBytes() - 2 * writeBufferBytes) / 2 : 0);
     }
 
-    /** See {@link DatabaseFiles#limitCompactions}. Returns the limit. */
-    long renew(RocksDB rocks, LongSupplier measure) throws RocksDBException {
+    /** Lets compactions write as many bytes as are measured, in all, until the next call. Returns that number. */
+    public long renew(RocksDB rocks, LongSupplier measure) throws RocksDBException {
         deleteDeferred(rocks);
         long taken = manager.getTotalSize(); // first, so that a file that is added meanwhile counts
         long bytes = measure.getAsLong();
@@ -46,7 +46,7 @@ final class CompactionLimit {
     }
 
     /** If deletions were deferred, does them, and allows no compaction until the next {@link #renew}. */
-    void deleteDeferred(RocksDB rocks) throws RocksDBException {
+    public void deleteDeferred(RocksDB rocks) throws RocksDBException {
         if (defersDeletions) {
             allow(0, 0);
             defersDeletions = false;
