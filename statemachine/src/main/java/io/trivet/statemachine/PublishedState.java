@@ -72,7 +72,8 @@ final class PublishedState {
         for (ChangeListener listener : listeners) {
             if (changes.isEmpty() || !listener.isAwaiting()) {
                 continue;
-            } else if (!listener.needsPrevious(KeyChange.totalBytes(changes))) {
+            }
+            if (!listener.needsPrevious(KeyChange.totalBytes(changes))) {
                 listener.changed(changes);
             } else {
                 whole = whole != null

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
@@ -163,7 +164,7 @@ final class BodyReader {
         private long length;
 
         /** Set while a message waits for memory. Lets its client send on. */
-        private @Nullable Runnable resume;
+        private @Nullable IntConsumer resume;
 
         private byte[] body = NOTHING;
 
@@ -256,15 +257,18 @@ final class BodyReader {
                 return true;
             }
             length = bytes;
-            if (takeMemory(length)) {
-                return true;
-            }
-            resume = openRequests.hasSpare(PAUSED_BYTES) ? ClientConnection.pauseRequest(exchange) : null;
+            resume = ClientConnection.pauseRequest(exchange);
             if (resume == null) {
-                return false;
+                return takeMemory(length);
             }
             openRequests.take(PAUSED_BYTES);
-            awaitMemory();
+            if (takeMemory(length)) {
+                resume();
+            } else if (openRequests.hasSpare(0)) {
+                awaitMemory();
+            } else {
+                return false;
+            }
             return true;
         }
 
@@ -285,7 +289,7 @@ final class BodyReader {
         private void resume() {
             if (resume != null) {
                 openRequests.giveBack(PAUSED_BYTES);
-                resume.run();
+                resume.accept((int) length); // all of it, or each 32 KiB would take a round trip
                 resume = null;
             }
         }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -255,9 +256,9 @@ public final class ClientConnection {
     /**
      * Stops opening the flow-control window of a request's body. What is under way must still be read, or it would hold up the other streams.
      *
-     * @return lets the client send on, and must be called; null if the connection did not begin with HTTP/2
+     * @return lets the client send so many more bytes, and must be called; null if the connection did not begin with HTTP/2
      */
-    public static @Nullable Runnable pauseRequest(HttpServerExchange exchange) {
+    public static @Nullable IntConsumer pauseRequest(HttpServerExchange exchange) {
         return !(exchange.getConnection() instanceof HttpServerConnection)
                         && response(exchange).getChannel() instanceof Http2Requests requests
                 ? requests.pause(stream(exchange))

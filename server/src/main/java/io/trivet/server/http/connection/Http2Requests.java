@@ -11,8 +11,9 @@ import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.OptionMap;
@@ -29,8 +30,8 @@ final class Http2Requests extends Http2Channel {
     /** The frame after the one that was parsed last, if its header has come. */
     private @Nullable Http2Frame following;
 
-    /** The streams whose clients must not send on, with the window that is owed to each. */
-    private final Map<Integer, Integer> paused = new ConcurrentHashMap<>();
+    /** The streams whose clients must not send on. */
+    private final Set<Integer> paused = ConcurrentHashMap.newKeySet();
 
     private Http2Requests(StreamConnection connection, ByteBufferPool buffers, OptionMap options) {
         super(connection, null, buffers, null, false, false, options);
@@ -45,13 +46,12 @@ final class Http2Requests extends Http2Channel {
     }
 
     /** See {@link ClientConnection#pauseRequest}. */
-    Runnable pause(int stream) {
-        paused.put(stream, 0);
-        return () -> {
-            Integer owed = paused.remove(stream);
+    IntConsumer pause(int stream) {
+        paused.add(stream);
+        return bytes -> {
             try {
-                if (owed != null && owed > 0 && isOpen()) {
-                    sendUpdateWindowSize(stream, owed);
+                if (paused.remove(stream) && isOpen()) {
+                    sendUpdateWindowSize(stream, bytes);
                 }
             } catch (IOException e) {
                 IoUtils.safeClose(this);
@@ -61,7 +61,7 @@ final class Http2Requests extends Http2Channel {
 
     @Override
     public void sendUpdateWindowSize(int stream, int bytes) throws IOException {
-        if (paused.computeIfPresent(stream, (same, owed) -> owed + bytes) == null) {
+        if (!paused.contains(stream)) {
             super.sendUpdateWindowSize(stream, bytes);
         }
     }
