@@ -25,6 +25,7 @@ final class Divergence implements DivergenceCheck.Log {
 
     private static final Logger LOG = LoggerFactory.getLogger(Divergence.class);
 
+    private final RaftNode node;
     private final RaftLog log;
     private final RaftStorage storage;
     private final Store store;
@@ -46,6 +47,7 @@ final class Divergence implements DivergenceCheck.Log {
             DataFolder folder,
             Runnable leaveRaft,
             FatalErrorHandler fatal) {
+        this.node = node;
         this.log = node.log();
         this.storage = storage;
         this.noted = noted;
@@ -64,6 +66,11 @@ final class Divergence implements DivergenceCheck.Log {
     @Override
     public long appliedIndex() {
         return Math.max(applied.get(), noted.index());
+    }
+
+    @Override
+    public long committedIndex() {
+        return Math.max(node.commitIndex(), Math.max(appliedIndex(), store.appliedIndex()));
     }
 
     @Override

@@ -95,6 +95,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final ClusterLevel level;
     private final WriteQueue writes;
     private final ClusterAdmin admin;
+    private final DivergenceCheck divergence;
     private final Reads reads;
     private final ReplicatedLog log;
     private final LogPages pages;
@@ -170,7 +171,19 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         admin = new ClusterAdmin(context, level, sender, memberThread);
         WriteQueue queue = writes;
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
-        reads = new Reads(config.raft(), context, admin.voters(), store, storage, progress, stopped, timer, metrics);
+        divergence = new Divergence(node, storage, appliedFile, store, local.folder(), this::leaveRaft, local.fatal())
+                .check();
+        reads = new Reads(
+                config.raft(),
+                context,
+                admin.voters(),
+                store,
+                storage,
+                progress,
+                divergence::matchesLeaderOf,
+                stopped,
+                timer,
+                metrics);
         log = new ClusterLog(scheduler, writes, reads, clock, storage);
         long firstTerm = members.formation().firstTerm();
         pages = new LogPages(this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
@@ -280,9 +293,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
             leaveRaft();
             network.isolate();
         });
-        DivergenceCheck divergence = new Divergence(
-                        node, storage, appliedFile, store, local.folder(), this::leaveRaft, local.fatal())
-                .check();
+
         MarkExchange marks = admitted.marks();
         return new Guards(
                 new RaftGuards(

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Log Matching: the leader has other writes at the same index and term; see {@link EntryChecksum}.
  * </ul>
  *
+ * <p>No finding is no proof: a leader's first probe may end before the entries that differ. So this also reports when a leader has shown
+ * that it has all that this node has committed. Reads wait for that.
+ *
  * <p>Thread-safe. It may read entries of the log, but not for those that the leader only appends.
  */
 public final class DivergenceCheck {
@@ -31,6 +34,9 @@ public final class DivergenceCheck {
 
         /** The last entry that was applied from the log, also one of Raft itself. Not that of a snapshot, which replaces the log later. */
         long appliedIndex();
+
+        /** The last entry that the store has, also from a snapshot, or that it will apply without a further message. */
+        long committedIndex();
 
         /** The term that this node is in. */
         long currentTerm();
@@ -44,10 +50,13 @@ public final class DivergenceCheck {
         @Nullable RaftEntry entry(long index);
     }
 
+    private static final long NO_TERM = -1;
+
     private final Log log;
     private final LongConsumer conflict;
     private final Runnable collision;
     private final long termAtStart;
+    private volatile long matchedTerm = NO_TERM;
     private volatile boolean hasHeardLeader;
 
     /**
@@ -68,6 +77,32 @@ public final class DivergenceCheck {
         }
         hasHeardLeader = true;
         EntryChecksum checksum = EntryChecksum.in(request, EntryChecksum.Of.PREVIOUS);
+        boolean agrees = agrees(request, checksum);
+        // Only a leader's first messages have a checksum, and it may be the second leader of its term.
+        if (!agrees || checksum != null || matchedTerm != request.getTerm()) {
+            matchedTerm = agrees && coversCommitted(request) ? request.getTerm() : NO_TERM;
+        }
+        return agrees;
+    }
+
+    /** Whether the leader of a term has shown that its log has all that this node has committed. Costs one volatile read. */
+    public boolean matchesLeaderOf(long term) {
+        return matchedTerm == term;
+    }
+
+    /** Whether the message names an entry of this log that is the last committed one, or after it. All earlier ones then match too. */
+    private boolean coversCommitted(AppendEntriesRequest request) {
+        long previous = request.getPrevLogIndex();
+        long after = log.committedIndex() - previous;
+        if (after <= 0) {
+            return log.term(previous) == request.getPrevLogTerm();
+        }
+        return after <= request.getEntriesCount()
+                && log.term(previous + after)
+                        == request.getEntries((int) after - 1).getTerm();
+    }
+
+    private boolean agrees(AppendEntriesRequest request, @Nullable EntryChecksum checksum) {
         long index = request.getPrevLogIndex();
         long last = log.lastIndex();
         // If the entry before is wrong, JRaft refuses these, and the leader probes: with data, but without entries.

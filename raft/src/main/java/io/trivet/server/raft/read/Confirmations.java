@@ -1,5 +1,6 @@
 package io.trivet.server.raft.read;
 
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.Confirmation;
@@ -50,5 +51,17 @@ record Confirmations(String self, Leadership leadership, VoterReconciler reconci
     @Nullable ReadIndex answer(Confirmation follower) {
         ReadIndex index = unconfirmed();
         return index != null && isConfirmed(index, follower) ? index : null;
+    }
+
+    /**
+     * The read index for a follower whose request has waited for a round.
+     *
+     * @throws FailureException when the follower is in another term, so that it has compared its log with another leader's
+     */
+    ReadIndex afterRound(Confirmation follower, long appliedIndex) {
+        if (follower.term() != log.term()) {
+            throw FailureException.noLeader("this node does not lead term " + follower.term());
+        }
+        return new ReadIndex(appliedIndex, ReadIndex.UNKNOWN);
     }
 }

@@ -17,16 +17,22 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * A follower's read-index round: it sends the leader its {@link Confirmation}, gets the read index, and waits until
  * this node's store has reached it. Thread-safe.
+ *
+ * <p>An index says nothing of a store that has writes which the cluster has lost. So the leader must also have shown that the logs match.
  *
  * <p>JRaft has such a request too, but it passes through a queue, JRaft's lock and a thread pool, and the leader runs a
  * heartbeat round for each.
  *
  * @param commitIndexAdvancer receives the commit index that the leader sends
  * @param appliedIndexes waits for an applied index of this node's store
+ * @param storeIndex the last entry that the store has applied
+ * @param matchesLeader whether the leader of a term is known to have all that this node has committed
  * @param timeout after which a round without an answer has failed
  */
 record FollowerRound(
@@ -36,6 +42,8 @@ record FollowerRound(
         PeerTransport transport,
         CommitIndexAdvancer commitIndexAdvancer,
         AppliedWaiters appliedIndexes,
+        LongSupplier storeIndex,
+        LongPredicate matchesLeader,
         Duration timeout)
         implements ReadRound.Follower {
 
@@ -46,19 +54,24 @@ record FollowerRound(
             return;
         }
         Deadline deadline = Deadline.after(timeout, scheduler);
-        byte[] question = PeerCodec.encode(confirmations.own());
+        Confirmation own = confirmations.own();
+        long appliedBefore = storeIndex.getAsLong();
         transport
-                .ask(leader, PeerRequest.Kind.READ_INDEX, question, deadline)
-                .thenCompose(response -> applied(response, deadline))
-                .whenComplete((applied, failure) -> done.accept(failure == null ? Result.CONFIRMED : Result.RETRY));
+                .ask(leader, PeerRequest.Kind.READ_INDEX, PeerCodec.encode(own), deadline)
+                .thenCompose(response -> applied(response, appliedBefore, deadline))
+                .whenComplete((applied, failure) -> done.accept(
+                        failure == null && matchesLeader.test(own.term()) ? Result.CONFIRMED : Result.RETRY));
     }
 
-    private CompletableFuture<Void> applied(PeerResponse response, Deadline deadline) {
+    private CompletableFuture<Void> applied(PeerResponse response, long appliedBefore, Deadline deadline) {
         ReadIndex readIndex;
         try {
             readIndex = PeerCodec.decodeReadIndex(response.body());
         } catch (IOException e) {
             throw FailureException.noLeader("the leader sent no valid read index: " + e.getMessage());
+        }
+        if (readIndex.index() < appliedBefore) { // a second leader of the term, which has sent this node nothing yet
+            throw FailureException.noLeader("the leader has committed less than this node has applied");
         }
         commitIndexAdvancer.committed(readIndex);
         return appliedIndexes.awaitUntil(deadline, readIndex.index());

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class Reads {
 
     /**
      * @param voters the members that vote, while this node leads
+     * @param matchesLeader as in {@link FollowerRound}
      * @param stopped whether this node must not serve reads any more
      * @param timer starts the next round after one has failed
      */
@@ -53,6 +55,7 @@ public final class Reads {
             Store store,
             RaftStorage storage,
             AppliedProgress progress,
+            LongPredicate matchesLeader,
             BooleanSupplier stopped,
             TimerThread timer,
             Metrics metrics) {
@@ -72,6 +75,8 @@ public final class Reads {
                 context.transport(),
                 advancer,
                 progress.indexes(),
+                store::appliedIndex,
+                matchesLeader,
                 config.readRoundTimeout());
         LeaderRound leaderRound = new LeaderRound(
                 scheduler,
@@ -123,7 +128,7 @@ public final class Reads {
         return confirmed != null
                 ? CompletableFuture.completedFuture(confirmed)
                 : readBarrier(deadline, Runnable::run)
-                        .thenApply(done -> new ReadIndex(store.appliedIndex(), ReadIndex.UNKNOWN));
+                        .thenApply(done -> confirmations.afterRound(follower, store.appliedIndex()));
     }
 
     /** This node's instance and term, as a follower sends them. */

@@ -29,6 +29,12 @@ class DivergenceCheckTest implements DivergenceCheck.Log {
     private final DivergenceCheck check =
             new DivergenceCheck(this, index -> found.add("conflict at " + index), () -> found.add("collision"));
     private long firstIndex = 1;
+    private long committedIndex = 4;
+
+    @Override
+    public long committedIndex() {
+        return committedIndex;
+    }
 
     @Override
     public long appliedIndex() {
@@ -136,5 +142,39 @@ class DivergenceCheckTest implements DivergenceCheck.Log {
         assertTrue(check.accepts(other));
 
         assertEquals(List.of("conflict at 4"), found);
+    }
+
+    private boolean matchesAfter(AppendEntriesRequest request) {
+        check.accepts(request);
+        return check.matchesLeaderOf(request.getTerm());
+    }
+
+    @Test
+    void when_aLeaderHasNotNamedTheLastCommittedEntry_then_theLogsAreNotKnownToMatch() {
+        assertFalse(check.matchesLeaderOf(3));
+        assertFalse(matchesAfter(append(4, 2, 1)), "a probe before it");
+        assertFalse(matchesAfter(append(4, 2, 1, 2)), "entries before it");
+        assertFalse(matchesAfter(append(4, 9, 4)), "a probe after the log");
+        assertFalse(matchesAfter(append(4, 0, 0).toBuilder().clearData().build()), "a heartbeat beside a snapshot");
+        committedIndex = 5;
+        assertFalse(matchesAfter(append(4, 4, 2, 4)), "another entry than the one that is about to be applied");
+        assertEquals(List.of(), found);
+    }
+
+    @Test
+    void when_aLeaderNamesThatEntryOrALaterOne_then_theLogsMatchInItsTerm() {
+        assertTrue(matchesAfter(append(3, 5, 3).toBuilder().clearData().build()), "an idle leader's heartbeat");
+        assertFalse(check.matchesLeaderOf(4));
+        assertTrue(matchesAfter(append(4, 2, 1, 2, 2, 4)));
+        firstIndex = 4;
+        assertTrue(matchesAfter(append(5, 4, 2)), "the last entry of a snapshot");
+    }
+
+    @Test
+    void when_aTermGetsASecondLeader_then_theFirstOnesProofIsVoid() {
+        assertTrue(matchesAfter(append(3, 5, 3)));
+
+        assertFalse(matchesAfter(new EntryChecksum(2, 1, OWN_WRITES).addTo(append(3, 2, 1), Of.PREVIOUS)));
+        assertFalse(matchesAfter(new EntryChecksum(5, 3, 1).addTo(append(3, 5, 3), Of.PREVIOUS)));
     }
 }

@@ -3,8 +3,10 @@ package io.trivet.server.raft.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
@@ -17,6 +19,14 @@ class ConfirmationsTest {
 
     private final PlayedLeader leader = new PlayedLeader(TERM, 70);
     private final Confirmations confirmations = leader.confirmations;
+
+    @Test
+    void when_aFollowerIsInAnotherTerm_then_aRoundGivesItNoIndex() {
+        Confirmations ofTerm = new PlayedLeader(3, 9).confirmations;
+
+        assertEquals(new ReadIndex(8, ReadIndex.UNKNOWN), ofTerm.afterRound(new Confirmation("b", 3), 8));
+        assertThrows(FailureException.class, () -> ofTerm.afterRound(new Confirmation("b", 2), 8));
+    }
 
     @Test
     void when_voterOfThisTermAsks_then_itIsTold() {

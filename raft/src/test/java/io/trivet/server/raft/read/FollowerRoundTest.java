@@ -43,6 +43,7 @@ class FollowerRoundTest {
     private final BlockingQueue<PeerRequest> questions = new LinkedBlockingQueue<>();
     private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
     private final TestMembers members = new TestMembers();
+    private volatile long matchedTerm = OWN.term();
     private Store store;
     private Members known;
     private Address leader;
@@ -73,6 +74,8 @@ class FollowerRoundTest {
                         members.transport,
                         new CommitIndexAdvancer(),
                         appliedIndexes,
+                        applied::get,
+                        term -> term == matchedTerm,
                         timeout)
                 .start(leader, results::add);
     }
@@ -94,6 +97,25 @@ class FollowerRoundTest {
         assertNull(results.poll(), "the leader's round is under way");
         tell(4);
         assertEquals(Result.CONFIRMED, result());
+    }
+
+    @Test
+    void when_theLogIsNotKnownToMatchThisLeaders_then_noRoundIsConfirmedUntilItIs() throws InterruptedException {
+        matchedTerm = OWN.term() - 1;
+        tell(4);
+        start(LONG);
+        assertEquals(Result.RETRY, result());
+
+        matchedTerm = OWN.term();
+        start(LONG);
+        assertEquals(Result.CONFIRMED, result());
+    }
+
+    @Test
+    void when_storeHadMoreThanTheLeaderHasCommitted_then_roundIsRetried() throws InterruptedException {
+        tell(3);
+        start(LONG);
+        assertEquals(Result.RETRY, result());
     }
 
     @Test
