@@ -2,6 +2,7 @@ package io.trivet.server;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -9,6 +10,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /** Stands between clients and nodes as a load balancer does: each connection leads to the next node. */
 final class Relay implements AutoCloseable {
@@ -16,11 +18,18 @@ final class Relay implements AutoCloseable {
     private final List<Integer> nodes;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream dropped = new ByteArrayOutputStream();
+    private final Supplier<OutputStream> copies;
     private volatile boolean isFrozen;
     private int next;
 
     /** @param nodes their ports */
     Relay(List<Integer> nodes) throws IOException {
+        this(nodes, OutputStream::nullOutputStream);
+    }
+
+    /** @param copies for each connection, receives what the client sends, before the node does */
+    Relay(List<Integer> nodes, Supplier<OutputStream> copies) throws IOException {
+        this.copies = copies;
         this.nodes = nodes;
         this.server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         OwnThread.run(this::accept);
@@ -60,15 +69,15 @@ final class Relay implements AutoCloseable {
                 Socket client = server.accept();
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), nodes.get(next++ % nodes.size()));
                 sockets.addAll(List.of(client, node));
-                OwnThread.run(() -> pump(client, node));
-                OwnThread.run(() -> pump(node, client));
+                OwnThread.run(() -> pump(client, node, copies.get()));
+                OwnThread.run(() -> pump(node, client, OutputStream.nullOutputStream()));
             }
         } catch (IOException e) {
             return; // closed
         }
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, OutputStream copy) {
         byte[] buffer = new byte[8192];
         try {
             for (int count = from.getInputStream().read(buffer);
@@ -77,6 +86,7 @@ final class Relay implements AutoCloseable {
                 if (isFrozen) {
                     dropped.write(buffer, 0, count);
                 } else {
+                    copy.write(buffer, 0, count);
                     to.getOutputStream().write(buffer, 0, count);
                 }
             }

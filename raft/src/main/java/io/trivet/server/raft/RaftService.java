@@ -205,6 +205,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     private LogApplier applier(Leadership leadership, ClusterClock clock) {
         LogApplier.Synced synced = (index, term) -> {
+            if (leadership.isEstablished()) { // first, so that the followers apply the entry while this node does
+                notices.committed(new EntryId(index, term));
+            }
             storage.log().awaitSynced(index, term);
             storage.health().apply().start();
             appliedFile.write(index, term);
@@ -253,9 +256,6 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         node.onApplied(index -> {
             if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
                 timer.execute(this::reportApplied);
-            } else if (node.isLeader()) {
-                EntryId last = new EntryId(store.appliedIndex(), store.appliedTerm());
-                writes.whenEmpty(() -> notices.committed(last)); // until then, a next entry may tell of this one
             }
         });
         timer.execute(this::reportApplied);

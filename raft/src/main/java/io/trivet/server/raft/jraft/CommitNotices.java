@@ -10,8 +10,8 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
- * Tells followers at once that the leader's last entry is committed. JRaft sends the commit index only with the next entries or the next
- * heartbeat, so a watch on a follower would receive a lone write about 50 ms late.
+ * Tells followers at once that an entry is committed. JRaft sends the commit index only with the next entries or the next
+ * heartbeat, so a watch on a follower would receive a lone write about 50 ms late, and under load only after the next sync.
  *
  * <p>A notice is an ordinary heartbeat, which all releases understand. It names the entry by index and term, and goes only to a member
  * that has acknowledged that entry. So it stays true under any later leader. A notice that is lost only delays the follower.
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * <p>Thread-safe; nothing blocks.
  */
 public final class CommitNotices {
-    /** Keeps only the head of the acknowledged message, not its values. A busy leader sends few of its notices. */
+    /** Keeps only the head of the acknowledged message, not its values. */
     private record Notice(
             EntryId entry, long term, String group, String from, String to, Consumer<AppendEntriesRequest> sender) {
         void send() {
@@ -55,14 +55,17 @@ public final class CommitNotices {
         sendIfCommitted(member, notice);
     }
 
-    /** The leader has committed an entry, and has no later one that would bring the commit index along. Calls may overtake each other. */
+    /** The leader has committed an entry, and so all earlier ones of that term. */
     public void committed(EntryId last) {
         committed.accumulateAndGet(last, BinaryOperator.maxBy(EntryId::compareTo));
         unsent.forEach(this::sendIfCommitted);
     }
 
     private void sendIfCommitted(Address member, Notice notice) {
-        if (notice.entry().equals(committed.get()) && unsent.remove(member, notice)) {
+        EntryId last = committed.get();
+        if (notice.entry().term() == last.term()
+                && notice.entry().index() <= last.index()
+                && unsent.remove(member, notice)) {
             notice.send();
         }
     }

@@ -60,9 +60,6 @@ public final class WriteQueue {
     /** The writes that wait or are in flight. One in flight counts until it has really ended, also after its deadline. */
     private int held;
 
-    /** See {@link #whenEmpty}; null when no task waits. */
-    private @Nullable Runnable emptyTask;
-
     private boolean isSendScheduled;
     private boolean isRetryScheduled;
     private volatile boolean isStopping;
@@ -169,7 +166,6 @@ public final class WriteQueue {
                 batch = takeBatch();
             }
             if (batch.isEmpty()) {
-                runIfEmpty();
                 return;
             }
             long sentAt = scheduler.nanoTime();
@@ -427,26 +423,6 @@ public final class WriteQueue {
     /** Whether this node leads, as far as it knows. */
     public boolean isLeader() {
         return sender.self().equals(sender.leader());
-    }
-
-    /** Runs a task once no write waits or is in flight, unless a later one takes its place. It must not block. */
-    public void whenEmpty(Runnable task) {
-        synchronized (this) {
-            emptyTask = task;
-        }
-        runIfEmpty();
-    }
-
-    private void runIfEmpty() {
-        Runnable task;
-        synchronized (this) {
-            if (held > 0 || emptyTask == null) {
-                return;
-            }
-            task = emptyTask;
-            emptyTask = null;
-        }
-        task.run();
     }
 
     public boolean isStopping() {

@@ -50,6 +50,14 @@ class CommitNoticesTest {
         assertEquals(List.of(heartbeat(SLOW, 7)), sent);
     }
 
+    @Test
+    void when_aSlowMemberAcknowledgesLessThanIsCommitted_then_itIsToldOfThat() {
+        notices.committed(new EntryId(8, TERM));
+        acknowledge(SLOW, 6, TERM);
+
+        assertEquals(List.of(heartbeat(SLOW, 7)), sent);
+    }
+
     /** The member would apply the entry that was replaced. */
     @Test
     void when_anotherTermsEntryIsCommittedAtThatIndex_then_nothingIsSent() {

@@ -105,28 +105,6 @@ class WriteQueueTest {
         return kind + ": " + failure.detail();
     }
 
-    /** An entry may be applied before the queue knows, and the write after it may never reach the log. */
-    @Test
-    void when_aTaskWaitsForAnEmptyQueue_then_theLatestRunsOnce_howeverTheLastWriteEnds() {
-        afterTheFirstWrite();
-        node.elect(SELF);
-        List<String> ran = new ArrayList<>();
-        node.queue.whenEmpty(() -> ran.add("at once"));
-
-        propose(put(1));
-        node.queue.whenEmpty(() -> ran.add("replaced"));
-        node.queue.whenEmpty(() -> ran.add("applied"));
-        assertEquals(List.of("at once"), ran);
-        sent.get(0).end();
-        assertEquals(List.of("at once", "applied"), ran);
-
-        propose(put(2));
-        node.queue.whenEmpty(() -> ran.add("refused"));
-        sent.get(1).fail(FailureException.unavailable(Cause.OVERLOADED, "the log queue is full"));
-        pass(TIMEOUT);
-        assertEquals(List.of("at once", "applied", "refused"), ran);
-    }
-
     @Nested
     class Batches {
         @BeforeEach
