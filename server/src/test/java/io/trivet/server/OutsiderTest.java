@@ -48,8 +48,8 @@ class OutsiderTest extends ChangingCluster {
         NodeConfig config = config("c", "a", "c");
         NodeConfig.Tls files = config.raft().tls();
         tls = files == null ? null : TlsConnections.open(SystemScheduler.INSTANCE, "raft.tls", files, 1);
-        network =
-                new MemberNetwork(SystemScheduler.INSTANCE, config, threads, tls, request -> new CompletableFuture<>());
+        network = new MemberNetwork(
+                SystemScheduler.INSTANCE, config, () -> outsider, threads, tls, request -> new CompletableFuture<>());
         network.transport().admitted("trivet-" + outsider.formation().id() + "-" + clusterId);
     }
 

@@ -37,6 +37,11 @@ public final class Listener implements AutoCloseable {
          */
         void received(Message message, Consumer<Message> answer);
 
+        /** Whether the other side means another node. Asked after each message; the connection is closed then. */
+        default boolean isMisdirected() {
+            return false;
+        }
+
         /** The connection is closed. Called once, on any thread, perhaps while a message is being handled. */
         default void closed() {}
     }
@@ -193,6 +198,9 @@ public final class Listener implements AutoCloseable {
                 handler.received(message, answer -> {});
             } else {
                 handler.received(message, answer -> answer(call, answer));
+            }
+            if (handler.isMisdirected()) {
+                connection.close();
             }
         }
 

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,8 @@ import org.xnio.StreamConnection;
 
 /**
  * Sends requests to another member over one connection, which is opened when there is something to send. Thread-safe;
- * nothing blocks. Messages on a connection arrive in the order in which they were sent. The answers come in any order.
+ * nothing blocks. Requests wait for the {@link Handshake}. After it, messages arrive in the order in which they were sent. The answers
+ * come in any order.
  */
 public final class PeerConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
@@ -49,6 +51,12 @@ public final class PeerConnection implements AutoCloseable {
      */
     private static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** How long requests fail at once after the wrong node has responded. Each new connection may cost a handshake of TLS. */
+    private static final Duration WRONG_PEER_PAUSE = Duration.ofMillis(200);
+
+    /** See {@link Handshake#verify}. */
+    private static final Duration PROBATION = Duration.ofSeconds(1);
+
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(4);
     /**
      * After a stall of this node or its I/O thread, messages may have arrived that were not read yet. The thread reads
@@ -60,12 +68,14 @@ public final class PeerConnection implements AutoCloseable {
     private final IoThreads threads;
     private final Executor connector;
     private final @Nullable TlsConnections tls;
+    private final Handshake.@Nullable Source handshakes;
     private final String host;
     private final int port;
     private final Runnable connected;
     private final AtomicLong calls = new AtomicLong();
     private CompletableFuture<Session> opening;
     private volatile @Nullable Session current;
+    private volatile @Nullable Deadline pause;
     private boolean closed;
     private volatile boolean isPlainReported;
 
@@ -73,6 +83,7 @@ public final class PeerConnection implements AutoCloseable {
      * @param threads receive the answers
      * @param connector opens connections, which blocks for seconds, and for as long as it takes to resolve the host
      * @param tls null for connections without
+     * @param handshakes null to accept any node
      * @param connected runs there after each new connection
      */
     PeerConnection(
@@ -80,6 +91,7 @@ public final class PeerConnection implements AutoCloseable {
             IoThreads threads,
             Executor connector,
             @Nullable TlsConnections tls,
+            Handshake.@Nullable Source handshakes,
             String host,
             int port,
             Runnable connected) {
@@ -87,15 +99,23 @@ public final class PeerConnection implements AutoCloseable {
         this.threads = threads;
         this.connector = connector;
         this.tls = tls;
+        this.handshakes = handshakes;
         this.host = host;
         this.port = port;
         this.connected = connected;
         this.opening = CompletableFuture.failedFuture(unreachable("it was not asked for"));
     }
 
+    /** Also true during the handshake, so that a caller need not wait for a busy member. */
     public boolean isOpen() {
         Session now = current;
         return now != null && now.connection.isOpen();
+    }
+
+    /** Whether a request would be sent at once. */
+    public boolean isVerified() {
+        Session now = current;
+        return now != null && now.isVerified();
     }
 
     /** Whether the other side receives messages about as fast as they are sent; also true without a connection. */
@@ -113,11 +133,14 @@ public final class PeerConnection implements AutoCloseable {
      */
     public void ask(Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
         Session now = current;
-        if (now != null && now.connection.isOpen()) {
-            now.ask(message, deadline, callback);
-            return;
+        if (now != null && now.isVerified()) {
+            if (now.handshake == null || !now.handshake.isOutdated()) {
+                now.ask(message, deadline, callback);
+                return;
+            }
+            now.connection.close();
         }
-        opened(deadline).whenComplete((opened, failure) -> {
+        inTime(open().thenCompose(opened -> opened.verified), deadline).whenComplete((opened, failure) -> {
             if (failure == null) {
                 opened.ask(message, deadline, callback);
             } else {
@@ -134,7 +157,7 @@ public final class PeerConnection implements AutoCloseable {
     /** Sends a message that needs no answer, if there is a connection. Whether it has arrived is never known. */
     public void tell(Message message) {
         Session now = current;
-        if (now != null) {
+        if (now != null && now.isVerified()) {
             try {
                 now.connection.send(FrameConnection.NO_CALL, message);
             } catch (IOException e) {
@@ -152,11 +175,11 @@ public final class PeerConnection implements AutoCloseable {
 
     /** Completes when there is a connection; fails with an {@link UnsentException}, soon after the timeout at the latest. */
     public CompletableFuture<?> connect(Duration timeout) {
-        return isOpen() ? CompletableFuture.completedFuture(null) : opened(Deadline.after(timeout, scheduler));
+        return isOpen() ? CompletableFuture.completedFuture(null) : inTime(open(), Deadline.after(timeout, scheduler));
     }
 
-    private CompletableFuture<Session> opened(Deadline deadline) {
-        return deadline.bound(open(), () -> unreachable("timed out"));
+    private CompletableFuture<Session> inTime(CompletableFuture<Session> session, Deadline deadline) {
+        return deadline.bound(session, () -> unreachable("timed out"));
     }
 
     /** Checks that the other side is alive; without an answer the connection is closed. */
@@ -171,7 +194,8 @@ public final class PeerConnection implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(unreachable("this node is stopping"));
         }
-        if (opening.isDone() && !isOpen()) {
+        Deadline paused = pause;
+        if (opening.isDone() && !isOpen() && (paused == null || paused.hasPassed())) {
             CompletableFuture<Session> begun = new CompletableFuture<>();
             opening = begun;
             try {
@@ -192,6 +216,7 @@ public final class PeerConnection implements AutoCloseable {
                     opened.connection.close();
                 }
             }
+            opened.greet();
             begun.complete(opened);
             connected.run();
         } catch (IOException | RuntimeException | Error e) { // as above
@@ -286,6 +311,11 @@ public final class PeerConnection implements AutoCloseable {
     private final class Session implements FrameConnection.Receiver {
         private final FrameConnection connection;
         private final Map<Long, CompletableFuture<Message>> pending = new ConcurrentHashMap<>();
+        private final @Nullable Handshake handshake = handshakes == null ? null : handshakes.to(host, port);
+
+        /** Fails with an {@link UnsentException}. */
+        private final CompletableFuture<Session> verified = new CompletableFuture<>();
+
         /**
          * When the first request was sent since anything was received, by {@link Scheduler#nanoTime}; 0 if there was none.
          */
@@ -296,6 +326,67 @@ public final class PeerConnection implements AutoCloseable {
 
         Session(StreamConnection opened) throws IOException {
             connection = FrameConnection.opened(scheduler, opened, this);
+        }
+
+        boolean isVerified() {
+            return verified.isDone() && !verified.isCompletedExceptionally() && connection.isOpen();
+        }
+
+        void greet() {
+            Handshake with = handshake;
+            if (with == null) {
+                verified.complete(this);
+                return;
+            }
+            ask(with.greeting(), Deadline.after(KEEP_ALIVE_TIMEOUT, scheduler), (response, failure) -> {
+                if (response == null) {
+                    refuse(new UnsentException(
+                            String.valueOf(Objects.requireNonNull(failure).getMessage())));
+                } else {
+                    verify(with, response);
+                }
+            });
+        }
+
+        private void verify(Handshake with, Message response) {
+            try {
+                if (!with.verify(response)) {
+                    if (verified.isDone()) {
+                        retire();
+                    } else {
+                        connection.later(PROBATION, this::greet);
+                    }
+                }
+                verified.complete(this);
+            } catch (WrongPeerException e) {
+                pause = verified.isDone() ? null : Deadline.after(WRONG_PEER_PAUSE, scheduler);
+                refuse(e);
+            } catch (IOException | RuntimeException e) {
+                refuse(unreachable(e.getMessage()));
+            }
+        }
+
+        private void refuse(UnsentException why) {
+            connection.close();
+            verified.completeExceptionally(why);
+        }
+
+        /** Leaves new requests to a new connection. Those in flight still get their answers. */
+        private void retire() {
+            synchronized (PeerConnection.this) {
+                if (current == this) {
+                    current = null;
+                }
+            }
+            connection.later(PROBATION, this::closeWhenIdle);
+        }
+
+        private void closeWhenIdle() {
+            if (pending.isEmpty()) {
+                connection.close();
+            } else {
+                connection.later(PROBATION, this::closeWhenIdle);
+            }
         }
 
         /** Returns a future that ends as the request does, once the callback has run. */

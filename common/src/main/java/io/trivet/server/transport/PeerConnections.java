@@ -17,17 +17,24 @@ public final class PeerConnections implements AutoCloseable {
     private final Scheduler scheduler;
     private final IoThreads threads;
     private final @Nullable TlsConnections tls;
+    private final Handshake.@Nullable Source handshakes;
     private final ExecutorService connectors;
     private final Set<PeerConnection> made = ConcurrentHashMap.newKeySet();
 
     /**
      * @param threads receive the answers
      * @param tls null for connections without
+     * @param handshakes null to accept any node
      */
-    public PeerConnections(Scheduler scheduler, IoThreads threads, @Nullable TlsConnections tls) {
+    public PeerConnections(
+            Scheduler scheduler,
+            IoThreads threads,
+            @Nullable TlsConnections tls,
+            Handshake.@Nullable Source handshakes) {
         this.scheduler = scheduler;
         this.threads = threads;
         this.tls = tls;
+        this.handshakes = handshakes;
         this.connectors = scheduler.pool("trivet-connect", CONNECTORS);
     }
 
@@ -37,7 +44,8 @@ public final class PeerConnections implements AutoCloseable {
      * @param connected runs each time that it has been opened; must not block
      */
     public PeerConnection to(String host, int port, Runnable connected) {
-        PeerConnection connection = new PeerConnection(scheduler, threads, connectors, tls, host, port, connected);
+        PeerConnection connection =
+                new PeerConnection(scheduler, threads, connectors, tls, handshakes, host, port, connected);
         made.add(connection);
         return connection;
     }

@@ -1,7 +1,7 @@
 package io.trivet.server.transport;
 
 /** A message was certainly not sent. */
-public final class UnsentException extends RuntimeException {
+public sealed class UnsentException extends RuntimeException permits WrongPeerException {
     UnsentException(String message) {
         super(message, null, false, false);
     }

@@ -51,7 +51,7 @@ class MemberCertificateTest {
         try (client;
                 server;
                 IoThreads threads = IoThreads.start("test-io", 1);
-                PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, client)) {
+                PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, client, null)) {
             Listener listener = Listener.start(
                     SystemScheduler.INSTANCE, threads, "127.0.0.1", port, server, () -> (message, to) -> {
                         requests.incrementAndGet();

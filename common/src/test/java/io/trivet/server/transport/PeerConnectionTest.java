@@ -42,7 +42,7 @@ class PeerConnectionTest {
     static final Duration LONG = Duration.ofSeconds(60);
 
     final IoThreads threads = IoThreads.start("test-io", 1);
-    private final PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, tls);
+    private final PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, tls, null);
     private final AtomicInteger connected = new AtomicInteger();
     private final Queue<Integer> receivedTypes = new ConcurrentLinkedQueue<>();
     int port;
@@ -197,7 +197,7 @@ class PeerConnectionTest {
         listener.close();
         ManualScheduler clock = new ManualScheduler();
         try (ServerSocket silent = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-                PeerConnections others = new PeerConnections(clock, threads, null)) {
+                PeerConnections others = new PeerConnections(clock, threads, null, null)) {
             connection = others.to("127.0.0.1", port, () -> {});
             CompletableFuture<Message> first = ask(new Message(1, new byte[1]), Duration.ofSeconds(1));
             clock.advance(Duration.ofSeconds(1));

@@ -54,7 +54,7 @@ public record Admission(
 
         Members members = ClusterJoin.join(scheduler, config, folder, store, network.transport(), local.waiting());
         String group = members.formation().groupId(config.clusterId());
-        network.transport().admitted(group);
+        network.admitted(group, members::current);
         peers.admitted(group);
 
         DiskHealth health = new DiskHealth(scheduler);

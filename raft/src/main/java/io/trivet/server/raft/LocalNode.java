@@ -48,6 +48,6 @@ public record LocalNode(
 
     /** It does not listen yet. */
     MemberNetwork network(PeerService peers) {
-        return new MemberNetwork(scheduler, config, clients, tls, peers);
+        return new MemberNetwork(scheduler, config, folder::identity, clients, tls, peers);
     }
 }

@@ -5,7 +5,7 @@
  * <ol>
  *   <li>{@code jraft}, the adapter,
  *   <li>{@code write}, {@code read}, {@code election}, {@code takeover}, {@code check} and {@code repair},
- *   <li>{@code membership}, {@code snapshot}, {@code storage}, {@code peer} and {@code node}.
+ *   <li>{@code membership}, {@code snapshot}, {@code storage}, {@code peer}, {@code identity} and {@code node}.
  * </ol>
  *
  * <p>Each of them knows only those after it. Nothing here knows HTTP.

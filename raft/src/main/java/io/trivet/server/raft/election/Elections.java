@@ -6,9 +6,9 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.PreVoteRules;
 import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.peer.LeaderConnection;
-import io.trivet.server.raft.peer.PreVoteRules;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -7,8 +7,10 @@ import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
@@ -17,11 +19,16 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.PeerService;
+import io.trivet.server.raft.identity.Caller;
+import io.trivet.server.raft.identity.Greeting;
+import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Listener;
 import io.trivet.server.transport.Message;
 import io.trivet.server.transport.TlsConnections;
+import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,10 +49,13 @@ import org.slf4j.LoggerFactory;
 final class JRaftRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftRpcServer.class);
 
+    private static final String MISDIRECTED = "this node is not the one that is meant";
+
     private final Scheduler scheduler;
     private final IoThreads threads;
     private final Address address;
     private final @Nullable TlsConnections tls;
+    private final IdentityCheck identities;
     private final LeaderConnection leader;
     private final Function<PeerRequest, CompletableFuture<PeerResponse>> handler;
     private final Map<String, RpcProcessor<Object>> processors = new ConcurrentHashMap<>();
@@ -63,6 +73,7 @@ final class JRaftRpcServer implements RpcServer {
             IoThreads threads,
             Address address,
             @Nullable TlsConnections tls,
+            IdentityCheck identities,
             LeaderConnection leader,
             Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         ProtobufMsgFactory.load();
@@ -70,6 +81,7 @@ final class JRaftRpcServer implements RpcServer {
         this.threads = threads;
         this.address = address;
         this.tls = tls;
+        this.identities = identities;
         this.leader = leader;
         this.handler = handler;
     }
@@ -130,16 +142,37 @@ final class JRaftRpcServer implements RpcServer {
     private final class Requests implements Listener.Handler {
         private final LeaderConnection.Inbound connection = new LeaderConnection.Inbound();
         private final Recipient recipient = new Recipient();
+        private final Caller caller = new Caller(scheduler, identities);
 
         @Override
         public void received(Message message, Consumer<Message> answer) {
             Object request;
             try {
                 request = MessageCodec.decode(message);
-            } catch (IOException e) {
+                if (request instanceof PeerRequest asked && MemberHandshake.isGreeting(asked)) {
+                    answer.accept(MessageCodec.encode(caller.greets(Greeting.decode(asked.body()))));
+                    return;
+                }
+            } catch (IOException | StoreException e) {
                 answer.accept(refusal(RaftError.EREQUEST, "this node cannot read what it is asked: " + e.getMessage()));
                 return;
             }
+            if (request instanceof AppendEntriesRequest entries) {
+                caller.addresses(entries.getGroupId(), entries.getServerId(), entries.getPeerId());
+            } else if (request instanceof RequestVoteRequest vote) {
+                caller.addresses(vote.getGroupId(), vote.getServerId(), vote.getPeerId());
+            }
+            if (caller.isMisdirected()) {
+                answer.accept(
+                        request instanceof PeerRequest
+                                ? MessageCodec.encode(PeerResponse.failed(FailureException.noLeader(MISDIRECTED)))
+                                : refusal(RaftError.ENOENT, MISDIRECTED));
+            } else {
+                serve(request, answer);
+            }
+        }
+
+        private void serve(Object request, Consumer<Message> answer) {
             leader.received(connection, request);
             if (recipient.isRefused(request, mayHaveData)) {
                 String why = "this node gives data only to nodes that it knows as members";
@@ -151,10 +184,20 @@ final class JRaftRpcServer implements RpcServer {
                 CompletableFuture.completedFuture(asked)
                         .thenCompose(handler)
                         .exceptionally(failure -> PeerResponse.failed(Threads.unwrap(failure)))
-                        .thenAccept(response -> answer.accept(MessageCodec.encode(response)));
+                        .thenAccept(response -> {
+                            answer.accept(MessageCodec.encode(response));
+                            if (asked.kind() == PeerRequest.Kind.READ_INDEX) {
+                                caller.askedAsFollower(response.result() == PeerResponse.Result.OK);
+                            }
+                        });
             } else {
                 process(request, answer);
             }
+        }
+
+        @Override
+        public boolean isMisdirected() {
+            return caller.isMisdirected();
         }
 
         @Override

@@ -6,16 +6,21 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.identity.IdentityCheck;
+import io.trivet.server.raft.node.PreVoteRules;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.TlsConnections;
+import io.trivet.statemachine.command.Membership;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +58,7 @@ public final class MemberNetwork implements AutoCloseable {
     private final ExecutorService termThread;
     private final PeerConnections replication;
     private final PeerConnections requests;
+    private final IdentityCheck identities;
     private final LeaderConnection leader;
     private final JRaftRpcServer server;
     private final PeerTransport transport;
@@ -61,6 +67,7 @@ public final class MemberNetwork implements AutoCloseable {
     /**
      * Receives nothing until {@link #listen}.
      *
+     * @param directory the current identity of this node's data directory
      * @param clients the I/O threads that serve clients
      * @param tls null for connections without
      * @param handler answers the other members' requests; must not block
@@ -68,6 +75,7 @@ public final class MemberNetwork implements AutoCloseable {
     public MemberNetwork(
             Scheduler scheduler,
             NodeConfig config,
+            Supplier<NodeIdentity> directory,
             IoThreads clients,
             @Nullable TlsConnections tls,
             Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
@@ -75,9 +83,10 @@ public final class MemberNetwork implements AutoCloseable {
         voteThreads = scheduler.pool("trivet-votes", VOTE_THREADS);
         termThread = scheduler.pool("trivet-term", 1);
         leader = new LeaderConnection(scheduler);
-        replication = new PeerConnections(scheduler, replicationThread, tls);
-        requests = new PeerConnections(scheduler, clients, tls);
-        server = new JRaftRpcServer(scheduler, requestThread, address, tls, leader, handler);
+        identities = new IdentityCheck(config, directory);
+        replication = new PeerConnections(scheduler, replicationThread, tls, MemberHandshake.with(identities));
+        requests = new PeerConnections(scheduler, clients, tls, MemberHandshake.with(identities));
+        server = new JRaftRpcServer(scheduler, requestThread, address, tls, identities, leader, handler);
         transport = new PeerTransport(config.clusterId(), config.limits().maxForwards(), requests);
     }
 
@@ -90,6 +99,12 @@ public final class MemberNetwork implements AutoCloseable {
         if (!server.init(null)) {
             throw Reason.ADDRESS.because("cannot listen on the raft address " + address);
         }
+    }
+
+    /** This node is part of a Raft group, and has a list of its members. */
+    public void admitted(String group, Supplier<Membership> members) {
+        identities.admitted(members);
+        transport.admitted(group);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.MessageLite;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.identity.Identity;
 import io.trivet.server.transport.Message;
 import java.io.IOException;
 import java.util.List;
@@ -11,10 +12,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Encodes and decodes all messages between members: JRaft's, {@link PeerRequest} and {@link PeerResponse}. */
+/** Encodes and decodes all messages between members: JRaft's, {@link Identity}, {@link PeerRequest} and {@link PeerResponse}. */
 final class MessageCodec {
     private static final int PEER_REQUEST = 1;
     private static final int PEER_RESPONSE = 2;
+
+    /** Only the response to a greeting, so no node before 0.8.0 receives it. */
+    private static final int IDENTITY = 3;
 
     private static final int FIRST_OF_JRAFT = 16;
     /** The position in this list is part of the protocol. */
@@ -47,6 +51,9 @@ final class MessageCodec {
         if (message instanceof PeerResponse response) {
             return new Message(PEER_RESPONSE, PeerCodec.encode(response));
         }
+        if (message instanceof Identity identity) {
+            return new Message(IDENTITY, identity.encode());
+        }
         Integer type = TYPES.get(message.getClass());
         if (type == null) {
             throw new IllegalArgumentException("there is no message type for " + message.getClass());
@@ -62,6 +69,9 @@ final class MessageCodec {
         }
         if (type == PEER_RESPONSE) {
             return PeerCodec.decodeResponse(message.body());
+        }
+        if (type == IDENTITY) {
+            return Identity.decode(message.body());
         }
         if (type < FIRST_OF_JRAFT || type >= FIRST_OF_JRAFT + JRAFT.size()) {
             throw new IOException("this node knows no message of type " + type);

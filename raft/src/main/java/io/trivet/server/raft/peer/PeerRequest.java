@@ -26,7 +26,7 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         STATUS,
         /** Transfer the leadership to the member named in the body; only for the leader. */
         TRANSFER,
-        /** Introduce yourself, and list the members. */
+        /** Introduce yourself, and list the members. With a body, see {@link MemberHandshake}. */
         INTRODUCE,
         /** Accept the sender, whose identity is in the body, as the member with its id; only for the leader. */
         JOIN,

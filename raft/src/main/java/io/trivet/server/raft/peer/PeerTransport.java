@@ -11,6 +11,7 @@ import io.trivet.server.transport.Message;
 import io.trivet.server.transport.PeerConnection;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.UnsentException;
+import io.trivet.server.transport.WrongPeerException;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.Collection;
@@ -95,11 +96,12 @@ public final class PeerTransport {
      * Sends a request. The future completes with an answer whose result is OK or REFUSED. It fails with
      * {@link Failure.Unavailable} when the request was certainly not carried out, and otherwise with
      * {@link Failure.Unknown}. It completes soon after the deadline at the latest, usually on an I/O thread,
-     * which must not be blocked.
+     * which must not be blocked. Only a request for the presence may fail with a {@link WrongPeerException}: a takeover must know
+     * who runs.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
         Peer peer = peer(to);
-        if (peer.connection.isOpen()) {
+        if (peer.connection.isVerified()) {
             return send(peer, kind, body, deadline);
         }
         if (!unconnected.tryAcquire()) {
@@ -133,6 +135,10 @@ public final class PeerTransport {
         CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
         peer.connection.ask(MessageCodec.encode(request), deadline, (message, failure) -> {
             peer.setTrouble(failure == null ? "" : String.valueOf(failure.getMessage()));
+            if (failure instanceof WrongPeerException && kind == PeerRequest.Kind.PRESENCE) {
+                answer.completeExceptionally(failure);
+                return;
+            }
             try {
                 PeerResponse response = answered(message, failure);
                 if (response.result() == PeerResponse.Result.REFUSED

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.google.protobuf.Message;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.PreVoteRules;
 import java.util.concurrent.Executor;
 
 /**

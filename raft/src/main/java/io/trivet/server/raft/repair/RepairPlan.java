@@ -3,9 +3,11 @@ package io.trivet.server.raft.repair;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.RaftMeta;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,12 +77,20 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
                 null);
     }
 
-    /** The newest log has the newest voters. */
+    /** The newest log has the newest voters. A member that has responded at two of their addresses counts for neither. */
     private static List<Address> silentVoters(DonorReport best, Map<Address, DonorReport> reports, Address self) {
+        List<String> ids = best.voters().stream()
+                .distinct()
+                .map(reports::get)
+                .filter(Objects::nonNull)
+                .map(DonorReport::id)
+                .toList();
         return best.voters().stream()
                 .filter(voter -> !voter.equals(self))
-                .filter(voter ->
-                        reports.get(voter) == null || !reports.get(voter).runs())
+                .filter(voter -> {
+                    DonorReport report = reports.get(voter);
+                    return report == null || !report.runs() || Collections.frequency(ids, report.id()) > 1;
+                })
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.transport.ListenerProbe;
+import io.trivet.server.transport.WrongPeerException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param presence null without one
  * @param trouble why there is none; otherwise empty
+ * @param instead the id of another member that has responded at the address; otherwise empty
  */
-record RollCall(Result result, @Nullable Presence presence, String trouble) {
+record RollCall(Result result, @Nullable Presence presence, String trouble, String instead) {
 
     private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -26,7 +28,7 @@ record RollCall(Result result, @Nullable Presence presence, String trouble) {
         TOO_OLD,
         /** A node runs there and cannot be asked, such as for a certificate. It may be part of a quorum. */
         UNWILLING,
-        /** No node answers there, or one of another cluster. */
+        /** No node answers there, or another one than this member. */
         ABSENT
     }
 
@@ -38,15 +40,19 @@ record RollCall(Result result, @Nullable Presence presence, String trouble) {
             Throwable failure;
             try {
                 return new RollCall(
-                        Result.PRESENT, calls.presence(member, deadline).get(), "");
+                        Result.PRESENT, calls.presence(member, deadline).get(), "", "");
             } catch (ExecutionException e) {
                 failure = Objects.requireNonNull(e.getCause());
             }
-            runs = !(failure instanceof Question.RefusedException)
+            runs = !(failure instanceof Question.RefusedException || failure instanceof WrongPeerException)
                     && (runs || ListenerProbe.answers(member.host(), member.port(), deadline));
             if (deadline.remainingMillis() < 2 * PAUSE.toMillis()) {
                 Result result = isMember.join() ? Result.TOO_OLD : runs ? Result.UNWILLING : Result.ABSENT;
-                return new RollCall(result, null, String.valueOf(failure.getMessage()));
+                return new RollCall(
+                        result,
+                        null,
+                        String.valueOf(failure.getMessage()),
+                        failure instanceof WrongPeerException wrong ? wrong.member() : "");
             }
             Thread.sleep(PAUSE.toMillis());
         }

@@ -51,6 +51,9 @@ final class Survey {
     private final List<String> unwilling = new ArrayList<>();
     private final Map<String, String> troubles = new HashMap<>();
 
+    /** The ids of members that have responded at another's address. They run, so they must not pass for lost. */
+    private final Set<String> misplaced = new HashSet<>();
+
     private Survey(Scheduler scheduler, TakeoverCalls calls, Formation own, @Nullable TokenVersion token) {
         this.scheduler = scheduler;
         this.calls = calls;
@@ -76,6 +79,10 @@ final class Survey {
                     ? List.of()
                     : survey.notAsked(TakeoverPlan.membership(survey.reports).members());
         }
+        survey.misplaced.stream()
+                .filter(id -> survey.troubles.containsKey(id) && !survey.unwilling.contains(id))
+                .sorted()
+                .forEach(survey.unwilling::add);
         return new Result(survey.reports, survey.starting, survey.tooOld, survey.unwilling, survey.troubles, successor);
     }
 
@@ -110,7 +117,7 @@ final class Survey {
             case PRESENT -> present.put(member, Objects.requireNonNull(call.presence()));
             case TOO_OLD -> tooOld.add(member.id());
             case UNWILLING -> unwilling.add(member.id());
-            case ABSENT -> {}
+            case ABSENT -> misplaced.add(call.instead());
         }
         if (call.presence() == null) {
             troubles.put(member.id(), call.trouble());

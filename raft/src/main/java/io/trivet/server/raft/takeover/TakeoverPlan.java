@@ -134,7 +134,12 @@ final class TakeoverPlan {
     }
 
     private static boolean isMajority(List<LogReport> reports, List<String> voters) {
-        return reports.stream().filter(report -> voters.contains(report.peer())).count() > voters.size() / 2;
+        return reports.stream()
+                        .map(LogReport::peer)
+                        .filter(voters::contains)
+                        .distinct()
+                        .count()
+                > voters.size() / 2;
     }
 
     /** The asked node has let the operator in by its own data, which may be older than that of the others. */

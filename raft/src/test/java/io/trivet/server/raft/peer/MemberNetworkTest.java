@@ -20,6 +20,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.PreVote;
+import io.trivet.server.raft.node.PreVoteRules;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Message;
@@ -52,7 +53,8 @@ class MemberNetworkTest {
         IoThreads clients = IoThreads.start("test-clients", 1);
         try (MemberNetwork network = new MemberNetwork(
                 SystemScheduler.INSTANCE,
-                ConfigLoader.load(null, List.of("raft.listen=" + address)),
+                TestMembers.config("n1", address),
+                () -> TestMembers.identity("n1"),
                 clients,
                 null,
                 request -> new CompletableFuture<>())) {
@@ -86,6 +88,7 @@ class MemberNetworkTest {
                 MemberNetwork network = new MemberNetwork(
                         SystemScheduler.INSTANCE,
                         ConfigLoader.load(null, List.of()),
+                        () -> TestMembers.identity("n1"),
                         clients,
                         null,
                         request -> new CompletableFuture<>())) {

@@ -1,12 +1,18 @@
 package io.trivet.server.raft.peer;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.testing.FreePorts;
@@ -19,13 +25,41 @@ import java.util.function.Function;
 public final class TestMembers implements AutoCloseable {
     static final int MAX_UNCONNECTED = 10;
 
-    private final IoThreads threads = IoThreads.start("test-members", 1);
-    final PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, null);
+    final IoThreads threads = IoThreads.start("test-members", 1);
+    final IdentityCheck check = check("asking", new Address("127.0.0.1", 1));
+    final PeerConnections connections =
+            new PeerConnections(SystemScheduler.INSTANCE, threads, null, MemberHandshake.with(check));
     public final PeerTransport transport = new PeerTransport("test", MAX_UNCONNECTED, connections);
     private final List<JRaftRpcServer> servers = new ArrayList<>();
 
     public static Address freeAddress() {
         return new Address("127.0.0.1", FreePorts.one());
+    }
+
+    static NodeIdentity identity(String id) {
+        return new NodeIdentity(
+                id, "test", "of " + id, NodeIdentity.EMPTY, NodeIdentity.State.MEMBER, new Formation("f", List.of()));
+    }
+
+    static NodeConfig config(String id, Address raft) {
+        NodeConfig base = assertDoesNotThrow(() -> ConfigLoader.load(null, List.of("raft.listen=" + raft)));
+        return new NodeConfig(
+                id,
+                base.dataDir(),
+                "test",
+                List.of(new NodeConfig.Member(id, raft, raft)),
+                base.http(),
+                base.raft(),
+                base.auth(),
+                base.limits(),
+                base.retention(),
+                base.storage(),
+                null);
+    }
+
+    /** That of a member of the cluster. */
+    public static IdentityCheck check(String id, Address raft) {
+        return new IdentityCheck(config(id, raft), () -> identity(id));
     }
 
     /** A connection over which a leader has just sent a heartbeat. */
@@ -37,11 +71,18 @@ public final class TestMembers implements AutoCloseable {
 
     /** Has a member answer at an address where nobody listens. */
     public RpcServer serve(Address address, Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
+        return serve(address, check("at-" + address.port(), address), handler);
+    }
+
+    /** The same for any node, whose own address may be another. */
+    public RpcServer serve(
+            Address address, IdentityCheck node, Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         JRaftRpcServer server = new JRaftRpcServer(
                 SystemScheduler.INSTANCE,
                 threads,
                 address,
                 null,
+                node,
                 new LeaderConnection(SystemScheduler.INSTANCE),
                 handler);
         assertTrue(server.init(null));

@@ -11,6 +11,7 @@ import io.trivet.server.raft.repair.DonorReport.State;
 import io.trivet.server.raft.storage.RaftMeta;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** This node is A, of the voters A, B and C. */
@@ -29,13 +30,21 @@ class RepairPlanTest {
     }
 
     private static DonorReport report(State state, long term, EntryId last, Mark mark) {
-        return new DonorReport("other", state, term, last, new EntryId(7, 4), 7, List.of(A, B, C), mark);
+        return new DonorReport(
+                UUID.randomUUID().toString(), state, term, last, new EntryId(7, 4), 7, List.of(A, B, C), mark);
     }
 
     private static void assertWaits(String text, Promises own, Map<Address, DonorReport> reports) {
         String message = assertThrows(NotYetException.class, () -> RepairPlan.make(own, reports, A))
                 .getMessage();
         assertTrue(message.contains(text), message);
+    }
+
+    @Test
+    void when_oneMemberRespondsAtTwoAddresses_then_itIsNotTwoVoters() {
+        DonorReport same = report(6, new EntryId(12, 6));
+
+        assertWaits("[b:1, c:1]", new Promises(VOTE, null, APPLIED, 8), Map.of(B, same, C, same));
     }
 
     @Test
@@ -84,7 +93,7 @@ class RepairPlanTest {
     void when_noMemberHasWhatTheNodeHadApplied_then_itWaits() {
         DonorReport behind = report(6, new EntryId(7, 6));
 
-        assertWaits("index 8", new Promises(VOTE, null, APPLIED, 8), Map.of(B, behind, C, behind));
+        assertWaits("index 8", new Promises(VOTE, null, APPLIED, 8), Map.of(B, behind, C, report(6, behind.last())));
     }
 
     @Test
@@ -100,7 +109,8 @@ class RepairPlanTest {
         Mark mark = new Mark(5, 12, 0);
         DonorReport other = report(State.SOUND, 5, new EntryId(11, 5), mark);
 
-        RepairPlan plan = RepairPlan.make(WHOLE, Map.of(B, other, C, other), A).get(0);
+        RepairPlan plan = RepairPlan.make(WHOLE, Map.of(B, other, C, report(5, other.last())), A)
+                .get(0);
 
         assertFalse(mark.exceeds(new Position(plan.term(), plan.last().index())));
     }

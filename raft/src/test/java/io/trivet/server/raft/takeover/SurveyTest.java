@@ -9,6 +9,7 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.testing.FreePorts;
@@ -56,6 +57,31 @@ class SurveyTest {
             assertEquals(List.of("restarting"), found.starting());
             assertEquals(Map.of("silent", "timed out"), found.troubles());
             assertEquals(List.of(), found.unwilling());
+        }
+    }
+
+    @Test
+    @Tag("gate")
+    void when_aMemberRespondsOnlyAtAnothersAddress_then_itIsNotLostButTheOtherIs() {
+        Member gone = member("gone", FreePorts.one());
+        Member moved = member("moved", FreePorts.one());
+        Address taken = Address.parse(gone.raft());
+        try (TestMembers network = new TestMembers()) {
+            network.serve(
+                    taken,
+                    TestMembers.check("moved", Address.parse(moved.raft())),
+                    request -> new CompletableFuture<>());
+            TakeoverCalls calls = new TakeoverCalls(
+                    SystemScheduler.INSTANCE,
+                    network.transport::ask,
+                    Address.parse("self:1"),
+                    (kind, body) -> new CompletableFuture<>());
+            Membership known = new Membership(5, List.of(gone, moved), List.of());
+
+            Survey.Result found =
+                    Survey.run(SystemScheduler.INSTANCE, calls, new Witnesses(OWN, "of self", known), null);
+
+            assertEquals(List.of("moved"), found.unwilling());
         }
     }
 

@@ -119,6 +119,15 @@ class TakeoverPlanTest {
     }
 
     @Test
+    void when_oneVoterRespondsAtTwoAddresses_then_itIsNoQuorum() {
+        siteB();
+        upTo("a1", 100);
+        upTo("a1", 100);
+
+        assertEquals(List.of("a2", "a3"), plan(Set.of("a2", "a3")).takeover().lost());
+    }
+
+    @Test
     void when_theVotersAreLost_then_theObserversGoOnWithTheNewestLog() {
         upTo("b1", 100);
         new Report("b2", new EntryId(99, 2), new EntryId(103, 2));

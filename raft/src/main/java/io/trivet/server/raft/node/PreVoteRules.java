@@ -1,8 +1,6 @@
-package io.trivet.server.raft.peer;
+package io.trivet.server.raft.node;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.node.PreVote;
 import org.jspecify.annotations.Nullable;
 
 /** What this node has to know to answer a pre-vote. The package {@code election} knows it. Thread-safe. */

@@ -1,0 +1,39 @@
+package io.trivet.server.raft.identity;
+
+import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.statemachine.command.ByteReader;
+import io.trivet.statemachine.command.ByteWriter;
+
+/**
+ * Who a node says that it is.
+ *
+ * @param formation the id of its {@link Formation}; empty until it is part of one
+ * @param raft its address in the list of members; empty if a node before 0.8.0 does not list itself
+ */
+public record Identity(String cluster, String formation, String id, String instance, String raft) {
+    private static final int VERSION = 1;
+
+    public static Identity of(NodeIdentity node, String raft) {
+        Formation formation = node.formation();
+        return new Identity(
+                node.clusterId(), formation == null ? "" : formation.id(), node.nodeId(), node.instance(), raft);
+    }
+
+    public byte[] encode() {
+        return new ByteWriter(1 << 8)
+                .unsignedByte(VERSION)
+                .text(cluster)
+                .text(formation)
+                .text(id)
+                .text(instance)
+                .text(raft)
+                .toBytes();
+    }
+
+    public static Identity decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes, "a node's identity");
+        in.version(VERSION);
+        return new Identity(in.text(), in.text(), in.text(), in.text(), in.text());
+    }
+}
