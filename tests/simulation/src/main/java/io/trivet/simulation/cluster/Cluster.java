@@ -169,6 +169,12 @@ public final class Cluster {
         network.cut(from, to);
     }
 
+    /** Has the name of one node lead to another. */
+    public void misdirect(int name, int to) {
+        loop.trace("n" + name, "has a name that leads to n" + to);
+        network.misdirect(name, to);
+    }
+
     /** Has so many of a hundred messages between the nodes get lost. */
     public void lose(int percent) {
         loop.trace("network", "loses " + percent + " % of the messages");

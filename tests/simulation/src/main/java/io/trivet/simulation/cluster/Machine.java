@@ -4,9 +4,13 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.raft.identity.Greeting;
+import io.trivet.server.raft.identity.Identity;
+import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.repair.DonorReport;
 import io.trivet.server.raft.repair.Mark;
+import io.trivet.server.transport.WrongPeerException;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
@@ -26,6 +30,7 @@ public final class Machine {
     private final List<Machine> all;
     private final RaftMember member;
     private final NodeConfig config;
+    private final IdentityCheck identities;
     private DataDirectory directory;
 
     /** The directory while an empty one stands in its place; otherwise null. */
@@ -50,6 +55,7 @@ public final class Machine {
         this.member = member;
         this.config = config;
         this.directory = directory;
+        this.identities = new IdentityCheck(config, () -> this.directory.identity());
     }
 
     private void trace(String what) {
@@ -87,14 +93,28 @@ public final class Machine {
         });
     }
 
-    private CompletableFuture<SimulatedStart.Report> ask(int other, SimulatedScheduler asking) {
+    private CompletableFuture<SimulatedStart.Report> ask(int name, SimulatedScheduler asking) {
         CompletableFuture<SimulatedStart.Report> response = new CompletableFuture<>();
-        network.send(member.id(), other, () -> {
+        Greeting greeting = identities.greeting(config.members().get(name).raft());
+        int other = network.resolve(name);
+        network.deliver(member.id(), other, () -> {
             SimulatedScheduler asked = all.get(other).process;
             if (asked != null) {
                 asked.after(0, () -> {
+                    Identity found = all.get(other).identities.own();
                     SimulatedStart.Report report = all.get(other).report();
-                    network.send(other, member.id(), () -> asking.after(0, () -> response.complete(report)));
+                    network.deliver(
+                            other,
+                            member.id(),
+                            () -> asking.after(0, () -> {
+                                try {
+                                    identities.verify(greeting, found);
+                                    response.complete(report);
+                                } catch (WrongPeerException e) {
+                                    trace(String.valueOf(e.getMessage()));
+                                    response.completeExceptionally(e);
+                                }
+                            }));
                 });
             }
         });

@@ -1,7 +1,9 @@
 package io.trivet.simulation.engine;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -16,6 +18,7 @@ public final class Network {
     private final EventLoop loop;
     private final Random random;
     private final Set<Link> cut = new HashSet<>();
+    private final Map<Integer, Integer> wrongNames = new HashMap<>();
     private int lostPercent;
 
     public Network(EventLoop loop) {
@@ -23,8 +26,25 @@ public final class Network {
         this.random = loop.random("network");
     }
 
-    /** Has a task run where a message arrives, if it does. */
+    /** Has a task run where a message arrives, if it does. No other member takes a message of Raft, or one for the leader. */
     public void send(int from, int to, Runnable arrived) {
+        if (resolve(to) == to) {
+            deliver(from, to, arrived);
+        }
+    }
+
+    /** The member to which the name of one leads. */
+    public int resolve(int name) {
+        return wrongNames.getOrDefault(name, name);
+    }
+
+    /** Has the name of one member lead to another. */
+    public void misdirect(int name, int to) {
+        wrongNames.put(name, to);
+    }
+
+    /** As {@link #send}, whatever the names are. */
+    public void deliver(int from, int to, Runnable arrived) {
         if (random.nextInt(100) < lostPercent || cut.contains(new Link(from, to))) {
             return;
         }
@@ -49,6 +69,7 @@ public final class Network {
     /** Connects all members again. */
     public void repair() {
         cut.clear();
+        wrongNames.clear();
         lostPercent = 0;
     }
 }

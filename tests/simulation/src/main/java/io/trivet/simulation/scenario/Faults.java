@@ -37,7 +37,7 @@ public final class Faults implements Scenario {
         int other = (id + 1 + random.nextInt(cluster.size() - 1)) % cluster.size();
         boolean isDeaf = random.nextBoolean();
         Duration time = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
-        switch (random.nextInt(13)) {
+        switch (random.nextInt(14)) {
             case 0, 1 -> {
                 cluster.crash(id);
                 run.loop().after(time.toNanos(), () -> cluster.start(id));
@@ -51,6 +51,11 @@ public final class Faults implements Scenario {
             case 9 -> cluster.shiftClock(id, Duration.ofHours(random.nextInt(2 * MOST_HOURS) - MOST_HOURS));
             case 10 -> cluster.snapshot(id);
             case 11 -> restartWithFault(run, id, FAULTS.get(random.nextInt(FAULTS.size())), time);
+            case 12 ->
+                cut(run, time, () -> {
+                    cluster.misdirect(id, other);
+                    cluster.misdirect(other, id);
+                });
             default -> {
                 if (random.nextBoolean()) {
                     loseQuorum(run, random, id, other, time);
@@ -67,7 +72,10 @@ public final class Faults implements Scenario {
         run.loop().after(time.toNanos() / 4, () -> run.cluster().start(id));
     }
 
-    /** Of three nodes, only two have the last entries. Both crash, and the one that returns first has lost entries. */
+    /**
+     * Of three nodes, only two have the last entries. Both crash, and the one that returns first has lost entries. The third
+     * may inherit the other's address.
+     */
     private static void loseQuorum(Run run, Random random, int id, int other, Duration time) {
         Cluster cluster = run.cluster();
         RaftFiles.Fault loss = random.nextBoolean() ? RaftFiles.Fault.LOST_ALL : RaftFiles.Fault.TRUNCATED_LOG;
@@ -75,9 +83,13 @@ public final class Faults implements Scenario {
                 .filter(node -> node != id && node != other)
                 .findFirst()
                 .orElseThrow();
+        boolean isInherited = random.nextBoolean();
         cut(run, BEHIND, () -> cluster.cut(id, third));
         run.loop().after(BEHIND.toNanos(), () -> {
             cluster.crash(id);
+            if (isInherited) {
+                cut(run, time, () -> cluster.misdirect(id, third));
+            }
             restartWithFault(run, other, loss, Duration.ZERO);
             run.loop().after(2 * time.toNanos(), () -> cluster.start(id));
         });

@@ -24,6 +24,7 @@ final class ClusterLayout {
     private final ClusterSpec spec;
     private final Path folder;
     private final ProjectRoot root = ProjectRoot.find();
+    private Optional<HostNames> names = Optional.empty();
 
     ClusterLayout(Path parent, ClusterSpec spec) {
         this.spec = spec;
@@ -35,7 +36,9 @@ final class ClusterLayout {
         Disk.unmountBelow(folder);
         LocalCluster.deleteTree(folder);
         Files.createDirectories(folder);
-        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(spec.nodes()) : namespaces.members();
+        List<NodeAddress> hosts = namespaces == null ? NodeAddress.onLoopback(spec.nodes()) : namespaces.members();
+        names = spec.gives(Own.NAME) ? Optional.of(new HostNames(folder.resolve("hosts"), hosts)) : Optional.empty();
+        List<NodeAddress> members = names.map(HostNames::members).orElse(hosts);
         Optional<Certificates> certificates =
                 spec.tls() ? Optional.of(Certificates.make(folder.resolve("tls"), members)) : Optional.empty();
         HttpClient http = KvClient.httpClient(clientThreads);
@@ -45,6 +48,11 @@ final class ClusterLayout {
             nodes.add(new NodeProcess(node(members.get(i), members, prefix, certificates, http), root));
         }
         return nodes;
+    }
+
+    /** Those of the {@link #nodes}, if they have any. */
+    Optional<HostNames> names() {
+        return names;
     }
 
     private NodeSetup node(
@@ -60,13 +68,15 @@ final class ClusterLayout {
         Optional<Switch> handover = switchOf(Own.THREADS, Switch.HANDOVER, self);
         Path data = disk.isPresent() ? diskFolder(self).resolve(self.id()) : file(self, "");
         Path config = file(self, ".yaml");
-        ClusterSpec own = certificates.map(made -> made.configure(spec, self)).orElse(spec);
+        ClusterSpec named =
+                names.map(all -> all.configure(spec, members.indexOf(self))).orElse(spec);
+        ClusterSpec own = certificates.map(made -> made.configure(named, self)).orElse(named);
         NodeConfigFile.write(config, self, data, own, members);
         URI address = spec.tls() ? URI.create("https://" + self.http().getAuthority()) : self.http();
         return new NodeSetup(
                 self.id(),
                 prefix,
-                environment(data, List.of(clock, hangingDisk, handover)),
+                environment(own.javaOptions(), data, List.of(clock, hangingDisk, handover)),
                 config,
                 data,
                 file(self, ".log"),
@@ -92,11 +102,11 @@ final class ClusterLayout {
                 : Optional.of(Files.writeString(file(self, ".token"), spec.rootToken()));
     }
 
-    private Map<String, String> environment(Path data, List<Optional<? extends Preload>> own) {
+    private Map<String, String> environment(String javaOptions, Path data, List<Optional<? extends Preload>> own) {
         List<Preload> preloads = new ArrayList<>(spec.preloads());
         own.forEach(preload -> preload.ifPresent(preloads::add));
         Map<String, String> environment = new LinkedHashMap<>();
-        environment.put("TRIVET_JAVA_OPTS", spec.javaOptions());
+        environment.put("TRIVET_JAVA_OPTS", javaOptions);
         environment.put("TRIVET_BUILD", "never"); // Maven may be building at this moment
         if (!preloads.isEmpty()) {
             environment.put(

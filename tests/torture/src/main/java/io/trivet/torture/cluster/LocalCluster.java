@@ -35,12 +35,18 @@ public final class LocalCluster implements AutoCloseable {
     private final Operator operator = new Operator(this);
     private final @Nullable Namespaces namespaces;
     private final Optional<Links> links;
+    private final Optional<HostNames> names;
     private final ExecutorService clientThreads;
     private final Thread shutdownHook = new Thread(this::release, "kill-cluster");
 
-    private LocalCluster(List<NodeProcess> nodes, @Nullable Namespaces namespaces, ExecutorService clientThreads) {
+    private LocalCluster(
+            List<NodeProcess> nodes,
+            @Nullable Namespaces namespaces,
+            Optional<HostNames> names,
+            ExecutorService clientThreads) {
         this.nodes = List.copyOf(nodes);
         this.namespaces = namespaces;
+        this.names = names;
         this.links = Optional.ofNullable(namespaces).map(made -> new Links(made, this.nodes));
         this.clientThreads = clientThreads;
     }
@@ -62,7 +68,7 @@ public final class LocalCluster implements AutoCloseable {
         ExecutorService threads = Executors.newFixedThreadPool(CLIENT_THREADS, LocalCluster::daemon);
         try {
             List<NodeProcess> nodes = layout.nodes(threads, namespaces);
-            LocalCluster cluster = new LocalCluster(nodes, namespaces, threads);
+            LocalCluster cluster = new LocalCluster(nodes, namespaces, layout.names(), threads);
             Runtime.getRuntime().addShutdownHook(cluster.shutdownHook);
             return cluster;
         } catch (IOException | RuntimeException e) {
@@ -77,6 +83,11 @@ public final class LocalCluster implements AutoCloseable {
     /** The links between the nodes; empty when they share the network of this process. */
     public Optional<Links> links() {
         return links;
+    }
+
+    /** Empty when the members know each other by IP address. */
+    public Optional<HostNames> names() {
+        return names;
     }
 
     public List<NodeProcess> nodes() {

@@ -5,10 +5,18 @@ import java.net.URI;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** One member of a cluster, and where it listens. */
-public record NodeAddress(String id, String host, int raftPort, int httpPort) {
+/**
+ * One member of a cluster, and where it listens.
+ *
+ * @param raftHost the host as the other members know it
+ */
+public record NodeAddress(String id, String host, String raftHost, int raftPort, int httpPort) {
 
     static final String LOOPBACK = "127.0.0.1";
+
+    NodeAddress(String id, String host, int raftPort, int httpPort) {
+        this(id, host, host, raftPort, httpPort);
+    }
 
     /** This many members, on free ports of the loopback address. */
     public static List<NodeAddress> onLoopback(int count) {
@@ -19,7 +27,7 @@ public record NodeAddress(String id, String host, int raftPort, int httpPort) {
 
     /** The address for the other members, {@code host:port}. */
     public String raft() {
-        return host + ":" + raftPort;
+        return raftHost + ":" + raftPort;
     }
 
     /** The address for clients. */

@@ -100,6 +100,11 @@ public final class NodeProcess {
         release = other;
     }
 
+    /** Whether no earlier release is installed. */
+    public synchronized boolean hasThisBuild() {
+        return release.equals(ProjectRoot.find());
+    }
+
     /** Sets the words before its command line, from its next start on. That program must keep the process id. */
     public synchronized void wrap(List<String> words) {
         wrapper = words;
@@ -138,7 +143,7 @@ public final class NodeProcess {
                 "server",
                 "--config",
                 setup.config().toString()));
-        command.addAll(release.equals(ProjectRoot.find()) ? priority : List.of());
+        command.addAll(hasThisBuild() ? priority : List.of());
         command.addAll(configured);
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public enum Own {
     /** A network namespace, with links to each of the other nodes: {@link LocalCluster#links}. */
     NETWORK,
+    /** A host name in its Raft address: {@link LocalCluster#names}. */
+    NAME,
     /** A small file system for its data: {@link NodeProcess#disk}. */
     DISK,
     /** A wall clock: {@link NodeProcess#clock}. */
@@ -29,6 +31,7 @@ public enum Own {
     private Optional<String> attempt() {
         return switch (this) {
             case NETWORK -> Namespaces.missing();
+            case NAME -> HostNames.missing();
             case DISK -> Disk.missing();
             case CLOCK -> Clock.missing();
             case SYNCS -> Switch.HANGING_DISK.missing();

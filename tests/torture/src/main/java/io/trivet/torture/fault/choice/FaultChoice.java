@@ -11,6 +11,7 @@ import io.trivet.torture.fault.disk.OlderCopy;
 import io.trivet.torture.fault.disk.Replace;
 import io.trivet.torture.fault.disk.TwoDamaged;
 import io.trivet.torture.fault.network.LinkFault;
+import io.trivet.torture.fault.network.WrongNames;
 import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.fault.process.ClockShift;
@@ -45,6 +46,7 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             LinkFault.FLAP,
             LinkFault.LOSS,
             LinkFault.SLOW_LINK,
+            WrongNames.FAULT,
             Starvation.FAULT,
             RollingRestart.FAULT,
             Transfer.FAULT,
