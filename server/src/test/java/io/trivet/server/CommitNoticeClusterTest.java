@@ -68,7 +68,7 @@ class CommitNoticeClusterTest extends ChangingCluster {
     private ByteArrayOutputStream newConnection() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
             @Override
-            public void write(byte[] sent, int offset, int length) {
+            public synchronized void write(byte[] sent, int offset, int length) {
                 LockSupport.parkNanos(LATENCY_NANOS);
                 super.write(sent, offset, length);
             }

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
@@ -62,7 +63,7 @@ public final class CommitNotices {
     }
 
     private void sendIfCommitted(Address member, Notice notice) {
-        EntryId last = committed.get();
+        EntryId last = Objects.requireNonNull(committed.get());
         if (notice.entry().term() == last.term()
                 && notice.entry().index() <= last.index()
                 && unsent.remove(member, notice)) {
