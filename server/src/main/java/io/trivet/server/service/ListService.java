@@ -6,6 +6,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.sort.Sorts;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.KeyRange;
@@ -115,7 +116,7 @@ public final class ListService implements AutoCloseable {
             try (reader) {
                 RangeReader.Part all = reader.next(keys.memory().resultBytes());
                 if (!all.isLast()) {
-                    throw RangeReader.tooLarge(keys.memory().resultBytes());
+                    throw Sorts.tooLarge(keys.memory().resultBytes());
                 }
                 return new Selected(reader.newest(), all.records());
             }

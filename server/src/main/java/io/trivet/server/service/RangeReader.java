@@ -1,8 +1,8 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.service.sort.Sorts;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
@@ -185,11 +185,6 @@ public final class RangeReader implements AutoCloseable {
         newest = newest == 0 ? page.newest() : newest;
         revision = page.revision();
         return page;
-    }
-
-    static FailureException tooLarge(long limit) {
-        return new FailureException(
-                new Failure.Invalid("answer_too_large", "an answer has at most " + limit + " bytes; set a limit"));
     }
 
     /** Whether everything was read. */

@@ -1,4 +1,4 @@
-package io.trivet.server.service;
+package io.trivet.server.service.sort;
 
 import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure;
@@ -18,7 +18,7 @@ import java.util.function.Function;
  * Sorts ranges by something other than the key, within the node's memory for that. Only the keys are kept afterwards, so a slow client holds
  * little. Thread-safe.
  */
-final class Sorts {
+public final class Sorts {
     /** What a key takes in a list beside its bytes. */
     private static final int KEY_BYTES = 24;
 
@@ -33,13 +33,13 @@ final class Sorts {
      * @param count how many records the range has
      * @param hasMore whether the limit has left some out
      */
-    record Sorted(List<byte[]> keys, long count, boolean hasMore) {
+    public record Sorted(List<byte[]> keys, long count, boolean hasMore) {
         long bytes() {
             return keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum();
         }
     }
 
-    Sorts(Quota memory) {
+    public Sorts(Quota memory) {
         this.memory = memory;
     }
 
@@ -49,7 +49,8 @@ final class Sorts {
      * @param revision as of which; 0 for the newest
      * @throws FailureException when there is not enough memory
      */
-    Sorted sort(KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
+    public Sorted sort(
+            KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
         FilteredRecords filtered = new FilteredRecords(filter.withKeysOnly());
         long taken = 0;
         long at = revision;
@@ -79,7 +80,7 @@ final class Sorts {
     private void grow(long from, long to) {
         ReadBudget.spend(to - from); // so only the threads of large reads wait below
         if (to > memory.limit()) {
-            throw RangeReader.tooLarge(memory.limit());
+            throw tooLarge(memory.limit());
         } else if (to > memory.limit() / 8 && !large.isHeldByCurrentThread()) {
             large.lock();
         }
@@ -89,7 +90,13 @@ final class Sorts {
         }
     }
 
-    void giveBack(Sorted sorted) {
+    public void giveBack(Sorted sorted) {
         memory.giveBack(sorted.bytes());
+    }
+
+    /** The failure of a range that would take more than so many bytes of memory. */
+    public static FailureException tooLarge(long limit) {
+        return new FailureException(
+                new Failure.Invalid("answer_too_large", "an answer has at most " + limit + " bytes; set a limit"));
     }
 }
