@@ -102,7 +102,7 @@ final class Serving {
                 raft::damaged,
                 metrics));
         warnIfOpen();
-        local.memory().shortfall().ifPresent(LOG::info);
+        local.memory().shortfall().ifPresent(local.memory().hasDefaultLimit() ? LOG::info : LOG::warn);
         retention.start();
         expiry.start();
         WaitService waits = local.opened(

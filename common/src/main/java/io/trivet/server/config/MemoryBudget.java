@@ -1,5 +1,6 @@
 package io.trivet.server.config;
 
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -105,6 +106,12 @@ public final class MemoryBudget {
     /** Direct memory for the parts of long ranges. */
     public long keptPartBytes() {
         return Math.min(maxInflightBytes, Math.min(heap / 16, direct / 8));
+    }
+
+    /** Whether {@code limits.max_inflight_bytes} has its default. */
+    public boolean hasDefaultLimit() {
+        Setting<Long> setting = Settings.MAX_INFLIGHT_BYTES;
+        return Objects.equals(maxInflightBytes, setting.type().parse(setting.defaultValue()));
     }
 
     /** Why {@code limits.max_inflight_bytes} does not apply in full; empty if it does. */

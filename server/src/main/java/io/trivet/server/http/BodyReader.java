@@ -19,6 +19,7 @@ import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.server.protocol.http.HttpServerConnection;
+import io.undertow.util.AttachmentKey;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +41,10 @@ final class BodyReader {
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     /** What a client can send of a paused request: the first frame, and one window. */
-    private static final int PAUSED_BYTES = 96 << 10;
+    private static final int PAUSED_BYTES = TransferMemory.SHORT_BYTES;
+
+    /** Of the long messages that are arriving on a connection. They share its bandwidth, so more at once would only hold memory longer. */
+    private static final AttachmentKey<Quota> ARRIVING = AttachmentKey.create(Quota.class);
 
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final byte[] NOTHING = {};
@@ -166,6 +170,9 @@ final class BodyReader {
         /** Set while a message waits for memory. Lets its client send on. */
         private @Nullable IntConsumer resume;
 
+        /** Set while the message counts as {@link #ARRIVING}. */
+        private @Nullable Quota arriving;
+
         private byte[] body = NOTHING;
 
         /** How much of the body has come. */
@@ -226,6 +233,10 @@ final class BodyReader {
         private boolean end() {
             timer.remove();
             resume();
+            if (arriving != null) {
+                arriving.giveBack(length);
+                arriving = null;
+            }
             boolean first = !ended;
             ended = true;
             return first;
@@ -238,7 +249,8 @@ final class BodyReader {
                 return;
             } else if (size + piece.length > limit.bytes()) {
                 refuseRest(ErrorAnswers.tooLarge(limit.detail()));
-            } else if ((size == 0 && !isLast && !reserveMessage(piece)) || !add(piece)) {
+            } else if (!add(piece)
+                    || (!isLast && size - piece.length < GrpcMessages.HEADER_BYTES && !reserveMessage())) {
                 refuseRest(tooManyBytes());
             } else if (isLast && Objects.requireNonNull(share).settle(size) && end()) {
                 received.accept(size == body.length ? body : Arrays.copyOf(body, size));
@@ -251,18 +263,19 @@ final class BodyReader {
          * A message of gRPC begins with its length. A long one waits until there is memory for all of it, as etcd's clients do not repeat a refused
          * write. Returns false if it cannot wait.
          */
-        private boolean reserveMessage(byte[] first) {
-            long bytes = length < 0 ? GrpcMessages.announcedBytes(exchange, first) : -1;
-            if (bytes <= PAUSED_BYTES || bytes > limit.bytes() || share == null || !share.settle(0)) {
+        private boolean reserveMessage() {
+            long bytes =
+                    length < 0 && size >= GrpcMessages.HEADER_BYTES ? GrpcMessages.announcedBytes(exchange, body) : -1;
+            if (bytes <= size || bytes > limit.bytes() || share == null || !share.settle(0)) {
                 return true;
             }
             length = bytes;
-            resume = ClientConnection.pauseRequest(exchange);
+            resume = bytes > PAUSED_BYTES ? ClientConnection.pauseRequest(exchange) : null;
             if (resume == null) {
                 return takeMemory(length);
             }
             openRequests.take(PAUSED_BYTES);
-            if (takeMemory(length)) {
+            if (takeMemoryInTurn()) {
                 resume();
             } else if (openRequests.hasSpare(0)) {
                 awaitMemory();
@@ -272,11 +285,25 @@ final class BodyReader {
             return true;
         }
 
+        private boolean takeMemoryInTurn() {
+            Quota own = exchange.getConnection().getAttachment(ARRIVING);
+            if (own == null) {
+                own = new Quota(memory.limit() / 4);
+                exchange.getConnection().putAttachment(ARRIVING, own);
+            }
+            if (own.free() <= 0 || !takeMemory(length)) {
+                return false;
+            }
+            own.take(length);
+            arriving = own;
+            return true;
+        }
+
         private void awaitMemory() {
             IoThreads.after(exchange.getIoThread(), RETRY, () -> {
                 if (ended || exchange.isComplete()) {
                     resume();
-                } else if (takeMemory(length)) {
+                } else if (takeMemoryInTurn()) {
                     timer.remove();
                     timer = IoThreads.after(exchange.getIoThread(), timeout, this::late);
                     resume();

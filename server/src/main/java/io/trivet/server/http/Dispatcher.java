@@ -46,7 +46,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -408,20 +407,24 @@ final class Dispatcher implements HttpHandler {
         Supplier<CompletableFuture<Response>> attempt = () -> call(exchange, route, path, caller, body)
                 .exceptionallyCompose(failure -> reconsider(exchange, route, path, failure)
                         .thenComposeAsync(now -> call(exchange, route, path, now, body), exchange.getIoThread()));
+        Runnable respond = () -> attempt.get()
+                .thenCompose(response -> !isRepeatable(exchange, route, path)
+                        ? CompletableFuture.completedFuture(response)
+                        : responder.reserveForRead(
+                                exchange, response, attempt, () -> memoryTimeout(exchange, route, path, caller)))
+                .whenComplete((response, failure) -> send(
+                        exchange,
+                        failure == null ? response : refusal(exchange, failure, route.write()),
+                        route.write()));
         exchange.dispatch(
-                SameThreadExecutor.INSTANCE,
-                () -> attempt.get()
-                        .thenCompose(response -> route.write() && !Request.onlyReads(exchange)
-                                ? CompletableFuture.completedFuture(response)
-                                : responder.reserveForRead(
-                                        exchange,
-                                        response,
-                                        attempt,
-                                        () -> memoryTimeout(exchange, route, path, caller)))
-                        .whenComplete((response, failure) -> send(
-                                exchange,
-                                failure == null ? response : refusal(exchange, failure, route.write()),
-                                route.write())));
+                SameThreadExecutor.INSTANCE, () -> LongBodies.inTurn(exchange.getIoThread(), body.length, respond));
+    }
+
+    /** An operator's action is no write, and no read either. */
+    private static boolean isRepeatable(HttpServerExchange exchange, Route route, String path) {
+        return route.write()
+                ? Request.onlyReads(exchange)
+                : READ_METHODS.contains(exchange.getRequestMethod()) || !path.startsWith("/v1/");
     }
 
     private CompletableFuture<Response> call(
@@ -444,9 +447,11 @@ final class Dispatcher implements HttpHandler {
     private Request request(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
         Parameters parameters = Parameters.parse(exchange.getQueryString(), route.parameters());
         byte[] key = PercentEncoding.decodePath(route.rawKey(path));
-        BiConsumer<HttpServerExchange, Runnable> waits = (waiting, departed) -> {
-            open.admitWaiting(waiting, body.length);
-            connections.watch(waiting, departed);
+        Request.Departures waits = (mayWait, departed) -> {
+            if (mayWait) {
+                open.admitWaiting(exchange, body.length);
+            }
+            connections.watch(exchange, departed);
         };
         return new Request(exchange, parameters, key, body, limits, caller, waits, null);
     }

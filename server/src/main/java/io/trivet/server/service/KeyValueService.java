@@ -85,8 +85,7 @@ public final class KeyValueService {
         this.reads = new Semaphore(maxReads);
         this.memory = memory;
         this.large = new LargeReads(scheduler, memory.resultBytes() / 2);
-        this.returning = new ReturningWrites(
-                scheduler, this::readNow, workers, large.threads(), memory.resultBytes() / 2, hasRoom);
+        this.returning = new ReturningWrites(scheduler, this::readNow, workers, memory.resultBytes() / 2, hasRoom);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }

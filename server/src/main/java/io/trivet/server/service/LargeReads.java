@@ -46,9 +46,4 @@ final class LargeReads {
                     threads);
         }
     }
-
-    /** For other work on large results. */
-    Executor threads() {
-        return threads;
-    }
 }

@@ -43,14 +43,16 @@ final class ReturningWrites {
 
     private final Function<Command.Transaction, Outcome> store;
     private final Executor workers;
+
+    /** Completes large results. While an I/O thread encoded one after the other, it would read no request. */
     private final Executor large;
+
     private final LongPredicate hasRoom;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int turns;
 
     /**
      * @param store does a transaction that only reads, on a worker
-     * @param large completes large results. While an I/O thread encoded one after the other, it would read no request
      * @param bytes the memory for results
      * @param hasRoom whether a response of so many bytes would get memory now
      */
@@ -58,14 +60,13 @@ final class ReturningWrites {
             Scheduler scheduler,
             Function<Command.Transaction, Outcome> store,
             Executor workers,
-            Executor large,
             long bytes,
             LongPredicate hasRoom) {
         this.scheduler = scheduler;
         this.maxTurns = Math.max(2, Math.min(32, bytes / RESULT_BYTES));
         this.store = store;
         this.workers = workers;
-        this.large = large;
+        this.large = scheduler.pool("trivet-large-results", 2);
         this.hasRoom = hasRoom;
     }
 

@@ -122,8 +122,11 @@ public final class Backlog {
         }
         for (Entry entry : entries) {
             entry.retry.run();
-            if (entry.isInTheWay()) {
-                memory.logCutOff();
+            boolean isCancelled = entry.isCancelled();
+            if (isCancelled || entry.isInTheWay()) {
+                if (!isCancelled) {
+                    memory.logCutOff();
+                }
                 entry.hold(0);
                 entry.cutOff.run();
             }
@@ -177,6 +180,11 @@ public final class Backlog {
                 progressedBytes = sentBytes;
                 progressedAt = checks;
             }
+        }
+
+        /** Undertow does not report the reset of a stream whose frame waits for a window. */
+        private boolean isCancelled() {
+            return share != null && checks - sentAt > 1 && ClientConnection.isStreamClosed(exchange);
         }
 
         /** A stream gives way to its own connection only if the client has closed its window, and so may want the others. */

@@ -69,6 +69,13 @@ public final class ResponseMemory {
     private final Set<Lane> full = EnumSet.noneOf(Lane.class);
 
     private @Nullable Deadline writeWaits;
+
+    /** In all shares, and in those of whole responses. */
+    private long total;
+
+    private long inResponses;
+
+    /** The same as {@link #total}, but no share counts for more than its lane may fill. One that is larger would close the other lanes too. */
     private long used;
 
     /** @param limit in bytes */
@@ -78,9 +85,10 @@ public final class ResponseMemory {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 
-    /** Whether a write may be proposed whose response has this length. It ranks between large and medium responses. */
+    /** Whether a write may be proposed whose response has this length. It has no place in a queue, so streams alone never keep it out. */
     public synchronized boolean hasRoomForWrite(long bytes) {
-        boolean fits = used + Math.min(bytes, limit / 4) <= limit / 16 * 13;
+        boolean fits = inResponses <= limit / 8
+                || used + Math.min(bytes, limit / 4) <= (bytes <= MEDIUM_BYTES ? limit : limit / 16 * 13);
         if (!fits) {
             writeWaits = Deadline.after(WRITE_WAITS, scheduler);
         }
@@ -89,7 +97,7 @@ public final class ResponseMemory {
 
     /** In bytes. */
     public synchronized long used() {
-        return used;
+        return total;
     }
 
     /** Whether a response waits for more than its own connection. */
@@ -176,7 +184,7 @@ public final class ResponseMemory {
         /** For a response that cannot be made again. Returns null only above twice the limit. */
         @Nullable Share tryTakeForWrite(long bytes) {
             synchronized (ResponseMemory.this) {
-                return used <= 2 * limit ? take(bytes, false) : null;
+                return total <= 2 * limit ? take(bytes, false) : null;
             }
         }
 
@@ -283,8 +291,11 @@ public final class ResponseMemory {
         }
 
         private void count(long change) {
-            used += change;
-            account.held += change;
+            long capped = Long.signum(change) * Math.min(bytes, most(lane()));
+            total += change;
+            inResponses += isPart ? 0 : change;
+            used += capped;
+            account.held += capped;
             line(lanes, lane()).held += change;
             line(account.own, lane()).held += change;
         }

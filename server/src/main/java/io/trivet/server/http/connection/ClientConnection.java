@@ -265,6 +265,14 @@ public final class ClientConnection {
                 : null;
     }
 
+    /** Whether a request is a stream of HTTP/2 on which nothing may be sent any more. */
+    public static boolean isStreamClosed(HttpServerExchange exchange) {
+        ClientConnection client = exchange.getConnection() instanceof HttpServerConnection
+                ? null
+                : exchange.getConnection().getAttachment(KEY);
+        return client != null && !client.streams.isUnanswered(stream(exchange));
+    }
+
     /** Whether a request is a stream of HTTP/2 whose own flow-control window is used up. */
     public static boolean isWindowClosed(HttpServerExchange exchange) {
         return !(exchange.getConnection() instanceof HttpServerConnection)

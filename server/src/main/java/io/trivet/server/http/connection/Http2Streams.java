@@ -129,6 +129,10 @@ final class Http2Streams {
         return answers.size();
     }
 
+    synchronized boolean isUnanswered(int stream) {
+        return answers.contains(stream);
+    }
+
     private void endIfIdle() {
         if (requests.isEmpty() && answers.isEmpty()) {
             activity.ends();

@@ -25,7 +25,7 @@ public final class TransferMemory {
     private static final int PROGRESS_BYTES = 32 << 10;
 
     /** Longer transfers leave an eighth of the limit to these. */
-    private static final int SHORT_BYTES = 64 << 10;
+    public static final int SHORT_BYTES = 96 << 10;
 
     private final Scheduler scheduler;
 
@@ -50,6 +50,10 @@ public final class TransferMemory {
      */
     public synchronized @Nullable Share tryTake(long bytes, Runnable cutOff) {
         return makeRoom(bytes, 0) ? add(bytes, cutOff) : null;
+    }
+
+    public long limit() {
+        return limit;
     }
 
     /** How much the others may have beside a transfer. One above the limit has its turn when they have little. */

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A request as the endpoints see it. Every accessor checks what it reads, and throws a 400 if that is not valid. */
@@ -38,8 +37,15 @@ public final class Request {
     private final byte[] body;
     private final Limits limits;
     private final Authorization authorization;
-    private final BiConsumer<HttpServerExchange, Runnable> departures;
+    private final Departures departures;
     private final @Nullable Duration timeout;
+
+    /** Notices that a request's client leaves. */
+    @FunctionalInterface
+    public interface Departures {
+        /** @throws ProblemException 503 if the request may wait, and too many do */
+        void watch(boolean mayWait, Runnable departed);
+    }
 
     /**
      * @param key what follows the route's prefix in the path, decoded; empty for routes without a key
@@ -55,7 +61,7 @@ public final class Request {
             byte[] body,
             Limits limits,
             Authorization authorization,
-            BiConsumer<HttpServerExchange, Runnable> departures,
+            Departures departures,
             @Nullable Duration timeout) {
         this.exchange = exchange;
         this.parameters = parameters;
@@ -245,9 +251,14 @@ public final class Request {
 
     /** The client of a request that may wait. From this call on it is noticed when the client leaves before it has its answer. */
     public WaitingClient waitingClient() {
+        return client(true);
+    }
+
+    /** The same for a request that may turn out not to wait. */
+    public WaitingClient client(boolean mayWait) {
         expectToLast(exchange);
         CompletableFuture<Void> departure = new CompletableFuture<>();
-        departures.accept(exchange, () -> departure.complete(null));
+        departures.watch(mayWait, () -> departure.complete(null));
         return new WaitingClient(departure, authorization::isCurrent);
     }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -193,14 +194,17 @@ final class Group {
         String path = "/v1/locks/" + prefix + "lock";
         byte[] large = bytes("{\"ttl\":\"600s\",\"wait\":\"2s\",\"value\":\"" + "x".repeat(LARGE) + "\"}");
         expect(200, 0, crowd.send(false, "POST", path, large));
+        AtomicInteger served = new AtomicInteger();
         crowd.run(upTo(600), i -> {
             byte[] body =
                     i % 10 == 1 ? large : bytes(i % 2 == 0 ? "{\"ttl\":\"60s\"}" : "{\"ttl\":\"60s\",\"wait\":\"2s\"}");
             Reply reply = crowd.sendOnce(false, "POST", path, body);
             if (!reply.isRefused()) {
                 expect(409, LARGE, reply);
+                served.incrementAndGet();
             }
         });
+        assertTrue(served.get() > 0, "all were refused");
     }
 
     /** Each gets one of 100 locks in its turn. */
@@ -230,6 +234,15 @@ final class Group {
                         etcd,
                         "Put",
                         record(i + "/" + round, POD).setLease(lease).build());
+                if (i % 10 == 0) {
+                    crowd.call(
+                            etcd,
+                            "Put",
+                            record("shared", 70_000)
+                                    .setLease(lease)
+                                    .setPrevKv(true)
+                                    .build());
+                }
                 crowd.call(etcd, "LeaseKeepAlive", "ID: " + lease);
                 crowd.call(etcd, "LeaseRevoke", "ID: " + lease);
             }

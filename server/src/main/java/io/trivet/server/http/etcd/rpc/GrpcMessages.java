@@ -54,10 +54,10 @@ public final class GrpcMessages {
         return bytes;
     }
 
-    /** The length of a request's body by its first bytes; negative if it is not gRPC, or they do not tell. */
+    /** The length of a request's body by its first {@link #HEADER_BYTES}; negative if it is not gRPC. */
     public static long announcedBytes(HttpServerExchange exchange, byte[] first) {
         String type = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
-        return type != null && type.startsWith(MEDIA_TYPE) && first.length >= HEADER_BYTES
+        return type != null && type.startsWith(MEDIA_TYPE)
                 ? HEADER_BYTES + Integer.toUnsignedLong(ByteBuffer.wrap(first).getInt(1))
                 : -1;
     }

@@ -1,0 +1,74 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.PutRequest;
+import io.trivet.etcd.PutResponse;
+import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.RangeResponse;
+import io.trivet.testing.RawHttp2;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Long messages of gRPC that need more memory than there is. */
+@Tag("gate")
+class EtcdUploadTest {
+    private static final String PUT = RawGrpc.text(put(1_000_000));
+    private static final int FRAME_BYTES = 16_000;
+
+    @Test
+    void when_aConnectionBeginsMany_then_othersAreServed_andEachOfItsOwnInTurn(@TempDir Path folder) throws Exception {
+        try (TestNode node = TestNode.settled(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=8MiB");
+                RawGrpc many = new RawGrpc(node.port());
+                RawGrpc other = new RawGrpc(node.port())) {
+            Set<Integer> paused = new HashSet<>();
+            for (int i = 0; i < 20; i++) {
+                int stream = many.begin(RawGrpc.PUT);
+                many.http2.send(RawHttp2.DATA, 0, stream, PUT.substring(0, 2)); // not even its length
+                paused.add(stream);
+            }
+            node.awaitMetric("trivet_http_requests_in_flight 21.0");
+            for (int stream : paused) {
+                many.http2.send(RawHttp2.DATA, 0, stream, PUT.substring(2, FRAME_BYTES));
+            }
+
+            other.call(RawGrpc.PUT, put(1_000_000), PutResponse.parser());
+
+            for (int ended = 0; ended < 20; ) {
+                RawHttp2.Frame frame = many.http2.next();
+                ended += frame.endsStream() ? 1 : 0;
+                if (frame.type() == RawHttp2.WINDOW_UPDATE && paused.remove(frame.stream())) {
+                    sendRest(many, frame.stream());
+                }
+            }
+            RangeRequest get = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("k"))
+                    .build();
+            assertEquals(
+                    21,
+                    other.call(RawGrpc.RANGE, get, RangeResponse.parser())
+                            .getKvs(0)
+                            .getVersion());
+        }
+    }
+
+    private static void sendRest(RawGrpc client, int stream) throws IOException {
+        for (int at = FRAME_BYTES; at < PUT.length(); at += FRAME_BYTES) {
+            client.http2.send(RawHttp2.DATA, 0, stream, PUT.substring(at, Math.min(PUT.length(), at + FRAME_BYTES)));
+        }
+        client.end(stream);
+    }
+
+    private static PutRequest put(int bytes) {
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setValue(ByteString.copyFrom(new byte[bytes]))
+                .build();
+    }
+}
