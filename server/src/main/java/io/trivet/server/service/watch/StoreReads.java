@@ -67,6 +67,13 @@ final class StoreReads {
         return sizes;
     }
 
+    /** Frees the pages. A watch that still needs one reads it again. */
+    void forgetPages() {
+        synchronized (pages) {
+            pages.clear();
+        }
+    }
+
     /** Has a watch get the changes from its position on. */
     void read(Watch watch) {
         synchronized (waiting) {

@@ -179,6 +179,9 @@ public final class WatchService implements AutoCloseable {
         if (terms != null) {
             quota.giveBack(watch.keys(), terms.watcher());
             live.remove(watch);
+            if (open.isEmpty()) {
+                reads.forgetPages();
+            }
         }
     }
 
