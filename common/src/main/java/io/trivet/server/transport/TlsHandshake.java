@@ -240,8 +240,10 @@ public final class TlsHandshake {
         sink.suspendWrites();
         try {
             computations.execute(() -> {
-                runTasks(engine);
-                onIoThread(this::proceed);
+                if (connection.isOpen()) { // it may have timed out in the queue
+                    runTasks(engine);
+                    onIoThread(this::proceed);
+                }
             });
         } catch (RejectedExecutionException e) {
             fail(new IOException("too many TLS handshakes at a time", e));
