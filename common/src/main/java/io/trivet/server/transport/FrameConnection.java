@@ -44,6 +44,9 @@ final class FrameConnection {
     private static final int FIRST_BODY_BUFFER = 1 << 20;
 
     private static final int READ_BYTES = 64 << 10;
+
+    /** How much is read before other sockets get their turn. Thousands of clients may share the thread, and all wait for these messages. */
+    private static final int TURN_BYTES = 4 << 20;
     /** The JVM copies what is written at once to memory outside the heap, and keeps that for each thread. */
     private static final int WRITE_BYTES = 256 << 10;
 
@@ -85,7 +88,7 @@ final class FrameConnection {
 
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
     private volatile long waitingBytes;
-    private volatile long receivedAt;
+    private volatile long activeAt;
 
     private FrameConnection(Scheduler scheduler, StreamConnection connection, boolean opened, Receiver receiver) {
         this.scheduler = scheduler;
@@ -95,7 +98,7 @@ final class FrameConnection {
         this.opened = opened;
         this.identified = opened;
         this.receiver = receiver;
-        this.receivedAt = scheduler.nanoTime();
+        this.activeAt = scheduler.nanoTime();
         connection.setCloseListener(closed -> closed());
         sink.setWriteListener(writable -> writeWaiting());
         source.setReadListener(readable -> read());
@@ -155,9 +158,15 @@ final class FrameConnection {
         IoThreads.after(connection.getIoThread(), time, task);
     }
 
-    /** How long nothing has arrived, in nanoseconds. */
+    /** How long the other side has neither sent a byte nor taken one that had to wait, in nanoseconds. */
     long silentNanos() {
-        return scheduler.nanoTime() - receivedAt;
+        return scheduler.nanoTime() - activeAt;
+    }
+
+    /** Reads and writes now, on the I/O thread. That thread looks at no socket while it has tasks. */
+    void poll() {
+        read();
+        writeWaiting();
     }
 
     /**
@@ -224,7 +233,10 @@ final class FrameConnection {
                 for (ByteBuffer next = waiting.peek(); next != null; next = waiting.peek()) {
                     int before = next.remaining();
                     write(next);
-                    waitingBytes -= before - next.remaining();
+                    if (next.remaining() < before) {
+                        waitingBytes -= before - next.remaining();
+                        activeAt = scheduler.nanoTime();
+                    }
                     if (next.hasRemaining()) {
                         return;
                     }
@@ -241,17 +253,12 @@ final class FrameConnection {
 
     private void read() {
         try {
-            int read = source.read(in); // only once: others wait for this thread, and this will be called again
-            if (read < 0) {
-                close();
-                return;
-            }
-            receivedAt = scheduler.nanoTime();
-            in.flip();
-            while (readFrame()) {
-                // until there is no whole frame left
-            }
-            in.compact();
+            int left = TURN_BYTES;
+            int read;
+            do {
+                read = readOnce();
+                left -= read;
+            } while (read > 0 && body != null && left > 0);
         } catch (ProtocolException e) {
             if (hasReceived || !opened) { // otherwise the requester gets the error, and may try again and again
                 LOG.warn("closed the connection of {}: {}", connection.getPeerAddress(), e.getMessage());
@@ -263,6 +270,22 @@ final class FrameConnection {
             LOG.error("closed the connection of {}: a message failed", connection.getPeerAddress(), e);
             close();
         }
+    }
+
+    /** Returns the number of bytes, or -1 at the end. */
+    private int readOnce() throws IOException {
+        int read = source.read(in);
+        if (read < 0) {
+            close();
+        } else if (read > 0) {
+            activeAt = scheduler.nanoTime();
+            in.flip();
+            while (readFrame()) {
+                // until there is no whole frame left
+            }
+            in.compact();
+        }
+        return read;
     }
 
     /** Reads a frame, or as much of it as has arrived; returns whether it was complete. */

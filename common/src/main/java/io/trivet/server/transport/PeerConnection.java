@@ -46,7 +46,7 @@ public final class PeerConnection implements AutoCloseable {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * After this long without an answer the connection is closed. If the network has lost everything for some time, the
+     * After this long without a byte of a response the connection is closed. If the network has lost everything for some time, the
      * kernel repeats it only after about as long again, and a new connection is faster.
      */
     private static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
@@ -58,10 +58,7 @@ public final class PeerConnection implements AutoCloseable {
     private static final Duration PROBATION = Duration.ofSeconds(1);
 
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(4);
-    /**
-     * After a stall of this node or its I/O thread, messages may have arrived that were not read yet. The thread reads
-     * them between two tasks, so this waits for two tasks.
-     */
+    /** After a stall of this machine, responses need a moment to arrive. A stall can use up one timer, so this is awaited twice. */
     private static final Duration READING = Duration.ofMillis(100);
 
     private final Scheduler scheduler;
@@ -445,8 +442,12 @@ public final class PeerConnection implements AutoCloseable {
         /** Looks again if it is too early. Otherwise the next request would find out, and its outcome would be unknown. */
         private void closeIfSilent() {
             isChecked.set(false);
+            if (!connection.isOpen()) {
+                return;
+            }
+            connection.poll();
             long since = askedAt;
-            long left = SILENCE_NANOS - (scheduler.nanoTime() - since);
+            long left = SILENCE_NANOS - Math.min(scheduler.nanoTime() - since, connection.silentNanos());
             if (since != 0 && left >= 0) {
                 checkLater(left);
             } else if (since != 0) {

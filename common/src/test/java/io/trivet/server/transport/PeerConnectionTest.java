@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -210,6 +211,75 @@ class PeerConnectionTest {
                 accepted.getInputStream().readAllBytes(); // until it ends, although no other request has failed
             }
             assertTrue(failure(waiting).getMessage().startsWith("no answer came from "), "it may be frozen");
+        }
+    }
+
+    @Test
+    void when_aLongResponseArrivesSlowly_then_theConnectionIsKept() throws Exception {
+        listener.close();
+        ManualScheduler clock = new ManualScheduler();
+        try (ServerSocket slow = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                PeerConnections others = new PeerConnections(clock, threads, null, null)) {
+            connection = others.to("127.0.0.1", port, () -> {});
+            CompletableFuture<Message> response = ask(new Message(1, new byte[100]), LONG);
+            try (Socket accepted = slow.accept()) {
+                int header = FrameConnection.greeting(1).length / 2;
+                accepted.getInputStream().skipNBytes(header);
+                byte[] echo = accepted.getInputStream().readNBytes(header + 100);
+                CompletableFuture<Message> probe = ask(Message.HELLO, Duration.ofSeconds(4));
+                clock.advance(Duration.ofMillis(3_900));
+                accepted.getOutputStream().write(echo, 0, 50);
+                clock.advance(Duration.ofMillis(100));
+                assertInstanceOf(UnansweredException.class, failure(probe));
+                awaitSilenceCheck();
+                accepted.getOutputStream().write(echo, 50, echo.length - 50);
+
+                assertEquals(100, response.get(60, TimeUnit.SECONDS).body().length);
+            }
+        }
+    }
+
+    /** XNIO looks at no socket while it has tasks. */
+    @Test
+    void when_theOwnThreadIsTooBusyToRead_then_theConnectionIsKept() throws Exception {
+        listener.close();
+        ManualScheduler clock = new ManualScheduler();
+        AtomicBoolean isBusy = new AtomicBoolean(true);
+        try (ServerSocket member = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                PeerConnections others = new PeerConnections(clock, threads, null, null)) {
+            connection = others.to("127.0.0.1", port, () -> {});
+            CompletableFuture<Message> response = ask(Message.HELLO, LONG);
+            try (Socket accepted = member.accept()) {
+                CompletableFuture<Message> probe = ask(Message.HELLO, Duration.ofSeconds(4));
+                CompletableFuture.runAsync(
+                                () -> keepBusy(isBusy), threads.worker().getIoThread())
+                        .get();
+                accepted.getOutputStream().write(FrameConnection.greeting(1));
+                clock.advance(Duration.ofSeconds(4));
+                assertInstanceOf(UnansweredException.class, failure(probe));
+
+                assertEquals(
+                        Message.HELLO.type(), response.get(60, TimeUnit.SECONDS).type());
+            }
+        } finally {
+            isBusy.set(false);
+        }
+    }
+
+    /** Each task ends after the next is due. */
+    private void keepBusy(AtomicBoolean isBusy) {
+        if (isBusy.get()) {
+            IoThreads.after(threads.worker().getIoThread(), Duration.ofMillis(1), () -> keepBusy(isBusy));
+            Poll.pause(Duration.ofMillis(5));
+        }
+    }
+
+    /** The check takes two timers of the I/O thread. These are due after them. */
+    private void awaitSilenceCheck() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            CompletableFuture<Void> due = new CompletableFuture<>();
+            IoThreads.after(threads.worker().getIoThread(), Duration.ofMillis(110), () -> due.complete(null));
+            due.get(60, TimeUnit.SECONDS);
         }
     }
 
