@@ -20,6 +20,7 @@ final class Batch implements Iterable<PendingWrite> {
     private final Deque<PendingWrite> pending = new ArrayDeque<>();
     private int writes;
     private long bytes;
+    private long longBytes;
 
     void addFirst(PendingWrite write) {
         pending.addFirst(write);
@@ -49,6 +50,7 @@ final class Batch implements Iterable<PendingWrite> {
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
         bytes += (long) sign * write.bytes;
+        longBytes += write.givesWay() ? (long) sign * write.bytes : 0;
     }
 
     PendingWrite first() {
@@ -61,6 +63,11 @@ final class Batch implements Iterable<PendingWrite> {
 
     long bytes() {
         return bytes;
+    }
+
+    /** Of the writes that {@linkplain PendingWrite#givesWay give way}. */
+    long longBytes() {
+        return longBytes;
     }
 
     boolean isEmpty() {

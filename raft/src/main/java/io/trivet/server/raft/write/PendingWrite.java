@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * lock guards the fields that change.
  */
 final class PendingWrite {
+    private static final int LONG_BYTES = 16 << 10;
+
     final List<Write> writes;
     final Deadline deadline;
     final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
@@ -62,6 +64,11 @@ final class PendingWrite {
 
     boolean hasLostPatience() {
         return patience != null && patience.hasPassed();
+    }
+
+    /** Whether short writes may pass it. A member forwards only a few MiB at a time, so its messages keep their places. */
+    boolean givesWay() {
+        return !isForwarded && bytes > LONG_BYTES;
     }
 
     boolean sharesEntry() {

@@ -44,6 +44,9 @@ public final class WriteQueue {
 
     private static final long SHORT_BYTES = 1 << 10;
 
+    /** About so many bytes of long writes may wait ahead of a short one, such as a lease's renewal. */
+    private static final long LONG_BYTES_AHEAD = 1 << 20;
+
     private final Scheduler scheduler;
     private final TimerThread timer;
     private final WriteSender sender;
@@ -55,6 +58,10 @@ public final class WriteQueue {
     private final Duration patience;
 
     private final Batch waiting = new Batch();
+
+    /** Long writes that have no place among the {@link #waiting} yet. */
+    private final Batch deferred = new Batch();
+
     private Window window = new Window(null, false);
 
     /** The writes that wait or are in flight. One in flight counts until it has really ended, also after its deadline. */
@@ -114,7 +121,8 @@ public final class WriteQueue {
                 return CompletableFuture.failedFuture(refusal);
             }
             held += write.writes.size();
-            waiting.addLast(write);
+            (write.givesWay() ? deferred : waiting).addLast(write);
+            admitDeferred();
             waitForLeader(write, window.closedBy);
             retryLater();
             sends = maySend() && (!isSendScheduled || waiting.isFull());
@@ -137,15 +145,25 @@ public final class WriteQueue {
         } else if (held == 0 || (held + write.writes.size() <= maxWrites && hasMemoryFor(write))) {
             return null;
         }
-        return window.closedBy != null
-                ? window.closedBy
-                : FailureException.unavailable(Cause.OVERLOADED, "too many writes are under way on this node");
+        return window.closedBy != null ? window.closedBy : overloaded();
+    }
+
+    private static FailureException overloaded() {
+        return FailureException.unavailable(Cause.OVERLOADED, "too many writes are under way on this node");
+    }
+
+    private void admitDeferred() {
+        while (!deferred.isEmpty() && waiting.longBytes() < LONG_BYTES_AHEAD) {
+            PendingWrite next = deferred.first();
+            deferred.remove(next);
+            waiting.addLast(next);
+        }
     }
 
     /** Short writes are limited by their number. Forwarded ones are limited by their members' windows, until those time out. */
     private boolean hasMemoryFor(PendingWrite write) {
         long most = maxBytes + (write.isForwarded ? 4 * Window.BYTES_IN_FLIGHT : 0);
-        return write.bytes <= SHORT_BYTES * write.writes.size() || waiting.bytes() < most;
+        return write.bytes <= SHORT_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < most;
     }
 
     /** Has to be called when there is a new leader, which the sender may know only a moment later. */
@@ -191,10 +209,13 @@ public final class WriteQueue {
         }
         window = new Window(leader, sender.self().equals(leader));
         giveUp(write -> write.isForwarded || write.isLate, notLeading());
-        for (PendingWrite write : waiting) {
-            if (write.patience == null) { // otherwise its refusal says more, such as that a connection failed
-                waitForLeader(write, window.closedBy);
-            }
+        waiting.forEach(this::missLeader);
+        deferred.forEach(this::missLeader);
+    }
+
+    private void missLeader(PendingWrite write) {
+        if (write.patience == null) { // otherwise its refusal says more, such as that a connection failed
+            waitForLeader(write, window.closedBy);
         }
     }
 
@@ -216,6 +237,7 @@ public final class WriteQueue {
         while (!waiting.isEmpty() && batch.hasRoomFor(waiting.first())) {
             PendingWrite next = waiting.first();
             waiting.remove(next);
+            admitDeferred();
             if (window.equals(next.levelConfirmedFor) || !level.holdsBack(next.level)) {
                 next.isSent = true;
                 batch.addLast(next);
@@ -375,7 +397,8 @@ public final class WriteQueue {
 
     /**
      * Tells a client that its time is over. A write that only waits for its turn keeps it, so that a slow disk does not cost
-     * the renewal of a lease or the release of a lock. Its outcome is then unknown, as that of a write in flight.
+     * the renewal of a lease or the release of a lock. Its outcome is then unknown, as that of a write in flight. A deferred
+     * write is refused, or it could overwrite its client's next one.
      */
     private void expire(PendingWrite write) {
         FailureException refusal;
@@ -384,8 +407,12 @@ public final class WriteQueue {
             refusal = write.isSent
                     ? null
                     : isJustElected() ? FailureException.noLeader("this node does not lead yet") : write.refusal;
-            if (refusal != null && waiting.remove(write)) {
+            if (deferred.remove(write)) {
                 release(write);
+                refusal = Objects.requireNonNullElseGet(refusal, WriteQueue::overloaded);
+            } else if (refusal != null && waiting.remove(write)) {
+                release(write);
+                admitDeferred();
             }
         }
         write.outcomes.completeExceptionally(refusal != null ? refusal : PendingWrite.timedOut());
@@ -397,12 +424,19 @@ public final class WriteQueue {
      * @param failure for those that have no refusal of their own
      */
     private void giveUp(Predicate<PendingWrite> which, FailureException failure) {
-        List<PendingWrite> ended = waiting.removeIf(which);
+        List<PendingWrite> ended = remove(which);
         if (!ended.isEmpty()) {
-            ended.forEach(this::release);
             timer.execute(() -> ended.forEach(
                     write -> write.outcomes.completeExceptionally(Objects.requireNonNullElse(write.refusal, failure))));
         }
+    }
+
+    private List<PendingWrite> remove(Predicate<PendingWrite> which) {
+        List<PendingWrite> removed = waiting.removeIf(which);
+        removed.addAll(deferred.removeIf(which));
+        removed.forEach(this::release);
+        admitDeferred();
+        return removed;
     }
 
     private static FailureException notLeading() {
@@ -414,8 +448,7 @@ public final class WriteQueue {
         List<PendingWrite> ended;
         synchronized (this) {
             isStopping = true;
-            ended = waiting.removeIf(write -> true);
-            ended.forEach(this::release);
+            ended = remove(write -> true);
         }
         ended.forEach(write -> write.outcomes.completeExceptionally(FailureException.stopping()));
     }

@@ -633,19 +633,60 @@ class WriteQueueTest {
         }
     }
 
-    @Test
-    void when_largeWritesOutrunTheDisk_then_fewAreInFlight_andFewWait_alsoAfterTheirDeadlines() {
-        afterTheFirstWrite();
-        node.elect(SELF);
-        for (int i = 1; i <= 12; i++) {
-            assertFalse(propose(put(i, 1 << 20)).isDone());
-        }
-        pass(TIMEOUT);
+    @Nested
+    class LongWrites {
+        private final List<CompletableFuture<Outcome>> writes = new ArrayList<>();
 
-        assertEquals("[1] [2] [3] [4]", batches());
-        assertEquals("OVERLOADED: too many writes are under way on this node", failure(propose(put(13, 1 << 20))));
-        assertFalse(propose(put(14)).isDone(), "a short one");
-        sent.get(0).end();
-        assertEquals("[1] [2] [3] [4] [5]", batches());
+        @BeforeEach
+        void outrunTheDisk() {
+            afterTheFirstWrite();
+            node.elect(SELF);
+            for (int i = 1; i <= 12; i++) {
+                writes.add(propose(put(i, 1 << 20)));
+            }
+            assertEquals("[1] [2] [3] [4]", batches());
+        }
+
+        private void endAll() {
+            for (int i = 0; i < sent.size(); i++) {
+                sent.get(i).end();
+            }
+        }
+
+        @Test
+        void when_theyFillTheQueue_then_moreAreRefused_andShortAndForwardedOnesPassThem() {
+            assertEquals("OVERLOADED: too many writes are under way on this node", failure(propose(put(13, 1 << 20))));
+            propose(put(14));
+            receive(List.of(put(15, 1 << 20)));
+            endAll();
+
+            assertEquals("[1] [2] [3] [4] [5] [14, 15] [6] [7] [8] [9] [10] [11] [12]", batches());
+        }
+
+        /** Otherwise it could overwrite its client's next write. */
+        @Test
+        void when_oneThatOthersMayPassIsLate_then_itIsNeverSent() {
+            pass(TIMEOUT);
+            endAll();
+
+            assertEquals(UNKNOWN, failure(writes.get(4)));
+            assertEquals("OVERLOADED: too many writes are under way on this node", failure(writes.get(5)));
+            assertEquals("[1] [2] [3] [4] [5]", batches());
+        }
+
+        @Test
+        void when_theLeaderIsLost_then_allThatWaitAreRefusedTogether() {
+            node.elect(null);
+            pass(PATIENCE.plus(WriteQueue.RETRY));
+
+            assertEquals(NO_LEADER, failure(writes.get(11)));
+        }
+
+        @Test
+        void when_theNodeStops_then_allThatWaitAreRefused() {
+            node.queue.stop();
+
+            assertEquals(Cause.STOPPING, Failure.causeOf(thrown(writes.get(11))));
+        }
     }
 }
