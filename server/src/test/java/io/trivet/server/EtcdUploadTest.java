@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.PutRequest;
@@ -10,6 +11,7 @@ import io.trivet.etcd.RangeResponse;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +57,28 @@ class EtcdUploadTest {
                     other.call(RawGrpc.RANGE, get, RangeResponse.parser())
                             .getKvs(0)
                             .getVersion());
+        }
+    }
+
+    /** Stalled uploads take turns, three at a time, each for the whole timeout. */
+    @Test
+    void when_aMessageWaitsForMemory_then_thatIsNotTheClientsTime(@TempDir Path folder) throws Exception {
+        try (TestNode node = TestNode.settled(
+                        folder,
+                        "limits.max_value=1MiB",
+                        "limits.max_inflight_bytes=8MiB",
+                        "http.request_body_timeout=1s");
+                RawGrpc client = new RawGrpc(node.port())) {
+            long begun = System.nanoTime();
+            for (int i = 0; i < 7; i++) {
+                client.http2.send(RawHttp2.DATA, 0, client.begin(RawGrpc.PUT), PUT.substring(0, FRAME_BYTES));
+            }
+
+            for (int ended = 0; ended < 7; ) {
+                ended += client.http2.next().endsStream() ? 1 : 0;
+            }
+
+            assertTrue(System.nanoTime() - begun >= Duration.ofSeconds(3).toNanos(), "one was refused before its turn");
         }
     }
 

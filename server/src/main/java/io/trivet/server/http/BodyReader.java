@@ -1,13 +1,13 @@
 package io.trivet.server.http;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.config.Quota;
 import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
 import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.connection.TransferMemory;
+import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
@@ -19,14 +19,12 @@ import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.server.protocol.http.HttpServerConnection;
-import io.undertow.util.AttachmentKey;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
@@ -40,22 +38,14 @@ final class BodyReader {
     /** How long a client that did not send its body in time may take to read the answer. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-    /** What a client can send of a paused request: the first frame, and one window. */
-    private static final int PAUSED_BYTES = TransferMemory.SHORT_BYTES;
-
-    /** Of the long messages that are arriving on a connection. They share its bandwidth, so more at once would only hold memory longer. */
-    private static final AttachmentKey<Quota> ARRIVING = AttachmentKey.create(Quota.class);
-
-    private static final Duration RETRY = Duration.ofMillis(50);
     private static final byte[] NOTHING = {};
 
     private final TransferMemory memory;
-    private final Quota openRequests;
+    private final LongMessages longMessages;
     private final Duration timeout;
 
-    /** @param openRequests counts the beginnings of messages that wait for memory */
-    BodyReader(BodyLimits limits, Quota openRequests) {
-        this.openRequests = openRequests;
+    BodyReader(BodyLimits limits, LongMessages longMessages) {
+        this.longMessages = longMessages;
         this.memory = limits.memory();
         this.timeout = limits.timeout();
     }
@@ -167,12 +157,7 @@ final class BodyReader {
         /** As the client has said it; negative if it has not. */
         private long length;
 
-        /** Set while a message waits for memory. Lets its client send on. */
-        private @Nullable IntConsumer resume;
-
-        /** Set while the message counts as {@link #ARRIVING}. */
-        private @Nullable Quota arriving;
-
+        private LongMessages.@Nullable Turn turn;
         private byte[] body = NOTHING;
 
         /** How much of the body has come. */
@@ -193,8 +178,10 @@ final class BodyReader {
         }
 
         boolean takeMemory(long bytes) {
-            TransferMemory.Share taken =
-                    memory.tryTake(bytes, () -> Threads.execute(exchange.getIoThread(), this::slow));
+            Runnable cutOff = () -> Threads.execute(exchange.getIoThread(), this::slow);
+            boolean isGrpc = !(exchange.getConnection() instanceof HttpServerConnection)
+                    && EtcdApi.has(exchange.getRequestURI());
+            TransferMemory.Share taken = isGrpc ? memory.tryTakeFirmly(bytes, cutOff) : memory.tryTake(bytes, cutOff);
             if (taken == null) {
                 return false;
             }
@@ -209,7 +196,7 @@ final class BodyReader {
         void start() {
             exchange.getRequestReceiver().receivePartialBytes(this, this);
             if (!ended) { // usually the body has arrived together with the request
-                timer = IoThreads.after(exchange.getIoThread(), timeout, this::late);
+                restartTimer();
                 if (!(exchange.getConnection() instanceof HttpServerConnection)) {
                     watchHttp2();
                 }
@@ -232,10 +219,8 @@ final class BodyReader {
 
         private boolean end() {
             timer.remove();
-            resume();
-            if (arriving != null) {
-                arriving.giveBack(length);
-                arriving = null;
+            if (turn != null) {
+                turn.end();
             }
             boolean first = !ended;
             ended = true;
@@ -259,10 +244,7 @@ final class BodyReader {
             }
         }
 
-        /**
-         * A message of gRPC begins with its length. A long one waits until there is memory for all of it, as etcd's clients do not repeat a refused
-         * write. Returns false if it cannot wait.
-         */
+        /** A message of gRPC begins with its length. Returns false if there is no memory for it, and it cannot wait. */
         private boolean reserveMessage() {
             long bytes =
                     length < 0 && size >= GrpcMessages.HEADER_BYTES ? GrpcMessages.announcedBytes(exchange, body) : -1;
@@ -270,55 +252,22 @@ final class BodyReader {
                 return true;
             }
             length = bytes;
-            resume = bytes > PAUSED_BYTES ? ClientConnection.pauseRequest(exchange) : null;
-            if (resume == null) {
-                return takeMemory(length);
+            turn = longMessages.pause(exchange, (int) bytes, () -> takeMemory(bytes));
+            boolean isAdmitted = turn == null ? takeMemory(bytes) : turn.await(this::restartTimer);
+            if (isPaused()) {
+                restartTimer();
             }
-            openRequests.take(PAUSED_BYTES);
-            if (takeMemoryInTurn()) {
-                resume();
-            } else if (openRequests.hasSpare(0)) {
-                awaitMemory();
-            } else {
-                return false;
-            }
-            return true;
+            return isAdmitted;
         }
 
-        private boolean takeMemoryInTurn() {
-            Quota own = exchange.getConnection().getAttachment(ARRIVING);
-            if (own == null) {
-                own = new Quota(memory.limit() / 4);
-                exchange.getConnection().putAttachment(ARRIVING, own);
-            }
-            if (own.free() <= 0 || !takeMemory(length)) {
-                return false;
-            }
-            own.take(length);
-            arriving = own;
-            return true;
+        private boolean isPaused() {
+            return turn != null && turn.isPaused();
         }
 
-        private void awaitMemory() {
-            IoThreads.after(exchange.getIoThread(), RETRY, () -> {
-                if (ended || exchange.isComplete()) {
-                    resume();
-                } else if (takeMemoryInTurn()) {
-                    timer.remove();
-                    timer = IoThreads.after(exchange.getIoThread(), timeout, this::late);
-                    resume();
-                } else {
-                    awaitMemory();
-                }
-            });
-        }
-
-        private void resume() {
-            if (resume != null) {
-                openRequests.giveBack(PAUSED_BYTES);
-                resume.accept((int) length); // all of it, or each 32 KiB would take a round trip
-                resume = null;
-            }
+        /** A pause does not count as the client's time. */
+        private void restartTimer() {
+            timer.remove();
+            timer = IoThreads.after(exchange.getIoThread(), isPaused() ? longMessages.timeout() : timeout, this::late);
         }
 
         /** Returns false if there is no memory for it. */
@@ -329,8 +278,8 @@ final class BodyReader {
                 size = needed;
                 return hasMemory(needed);
             } else if (needed > body.length) {
-                int room = resume != null
-                        ? PAUSED_BYTES
+                int room = isPaused()
+                        ? LongMessages.PAUSED_BYTES
                         : (int) (length >= needed ? length : Math.min(2L * needed, limit.bytes()));
                 if (room < needed || !hasMemory(room)) {
                     return false;
@@ -371,7 +320,7 @@ final class BodyReader {
         }
 
         private void late() {
-            giveUp(resume == null ? ErrorAnswers.bodyTimeout() : tooManyBytes());
+            giveUp(isPaused() ? tooManyBytes() : ErrorAnswers.bodyTimeout());
         }
 
         private void slow() {

@@ -109,7 +109,7 @@ public final class HttpServer {
                 authenticator,
                 connections,
                 new OpenRequests(memory),
-                new BodyReader(bodies, memory.openRequests()),
+                new BodyReader(bodies, new LongMessages(memory, config.limits().maxTimeout())),
                 new Responder(answers, lasting),
                 audit == null ? null : new RequestAudit(scheduler, audit, Routes::isOfData),
                 metrics,

@@ -24,6 +24,7 @@ final class RepeatedRead {
     private final Supplier<CompletableFuture<Response>> read;
     private final CompletableFuture<Response> result = new CompletableFuture<>();
     private ResponseMemory.@Nullable Share share;
+    private boolean isLate;
 
     RepeatedRead(HttpServerExchange exchange, Backlog backlog, Supplier<CompletableFuture<Response>> read) {
         this.exchange = exchange;
@@ -31,10 +32,10 @@ final class RepeatedRead {
         this.read = read;
     }
 
-    /** Any thread. Fails as overloaded after the timeout, or when the client has left. */
+    /** Any thread. Fails as overloaded if there is no memory within the timeout, or when the client has left. */
     CompletableFuture<Response> start(int bytes, Duration timeout) {
         Threads.execute(exchange.getIoThread(), () -> {
-            XnioExecutor.Key timer = IoThreads.after(exchange.getIoThread(), timeout, this::giveUp);
+            XnioExecutor.Key timer = IoThreads.after(exchange.getIoThread(), timeout, this::timedOut);
             result.whenComplete((response, failure) -> timer.remove());
             await(bytes);
             if (exchange.isRequestComplete()) {
@@ -69,10 +70,22 @@ final class RepeatedRead {
             }
         } else if (Responder.bytesInMemory(response) > reserved.bytes()) {
             reserved.giveBack();
-            await(Responder.bytesInMemory(response));
+            if (isLate) {
+                giveUp();
+            } else {
+                await(Responder.bytesInMemory(response));
+            }
         } else {
             exchange.putAttachment(Responder.RESERVED, reserved);
             result.complete(response);
+        }
+    }
+
+    /** A read that has begun has a timeout of its own. */
+    private void timedOut() {
+        isLate = true;
+        if (!Objects.requireNonNull(share).isHeld()) {
+            giveUp();
         }
     }
 

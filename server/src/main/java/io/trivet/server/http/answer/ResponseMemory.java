@@ -260,7 +260,7 @@ public final class ResponseMemory {
             }
         }
 
-        /** Sets its real size, whatever the limit. */
+        /** Sets its real size, also above the limit. */
         void resize(long size) {
             synchronized (ResponseMemory.this) {
                 if (isHeld) {

@@ -52,8 +52,15 @@ public final class TransferMemory {
         return makeRoom(bytes, 0) ? add(bytes, cutOff) : null;
     }
 
-    public long limit() {
-        return limit;
+    /**
+     * The same for a transfer that may stand still behind others on its connection, and that its client would not repeat. Only a short transfer cuts it off.
+     */
+    public synchronized @Nullable Share tryTakeFirmly(long bytes, Runnable cutOff) {
+        Share share = tryTake(bytes, cutOff);
+        if (share != null) {
+            share.isFirm = true;
+        }
+        return share;
     }
 
     /** How much the others may have beside a transfer. One above the limit has its turn when they have little. */
@@ -86,7 +93,7 @@ public final class TransferMemory {
             long late = now - share.since - patience.toNanos();
             if (late <= 0) {
                 break;
-            } else if (share.bytes > 0 && late > TimeUnit.SECONDS.toNanos(share.bytes) / MIN_BYTES_PER_SECOND) {
+            } else if (share.givesWayTo(size) && late > TimeUnit.SECONDS.toNanos(share.bytes) / MIN_BYTES_PER_SECOND) {
                 oldest.remove();
                 share.free();
                 share.cutOff.run();
@@ -101,12 +108,17 @@ public final class TransferMemory {
         private final Runnable cutOff;
         private long since;
         private long progress;
+        private boolean isFirm;
         private boolean isFreed;
 
         private Share(long bytes, Runnable cutOff, long since) {
             this.bytes = bytes;
             this.cutOff = cutOff;
             this.since = since;
+        }
+
+        private boolean givesWayTo(long size) {
+            return bytes > 0 && (size <= SHORT_BYTES || !isFirm);
         }
 
         /**

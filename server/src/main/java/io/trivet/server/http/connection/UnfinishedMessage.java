@@ -34,7 +34,7 @@ public final class UnfinishedMessage {
     /** Says that the rest of a message is awaited, and how much memory it takes by now. The first call for a message starts its time. */
     public void holds(int bytes) {
         if (share == null) {
-            share = limits.memory().tryTake(bytes, () -> Threads.execute(thread, this::displaced));
+            share = limits.memory().tryTakeFirmly(bytes, () -> Threads.execute(thread, this::displaced));
             timer = IoThreads.after(thread, limits.timeout(), () -> refuse(Refusal.LATE));
         }
         if (share == null || !share.grow(bytes)) {

@@ -105,6 +105,17 @@ class TransferMemoryTest {
         assertEquals(List.of("stopped"), cutOff);
     }
 
+    @Test
+    void when_aFirmTransferStandsStill_then_onlyAShortOneCutsItOff() {
+        TransferMemory large = new TransferMemory(scheduler, 8 << 20);
+        assertNotNull(large.tryTakeFirmly(8 << 20, () -> cutOff.add("firm")));
+        scheduler.advance(Duration.ofSeconds(20));
+
+        assertNull(large.tryTake(100_000, () -> {}));
+        assertNotNull(large.tryTake(6_000, () -> {}));
+        assertEquals(List.of("firm"), cutOff);
+    }
+
     private Share take(long bytes, String name) {
         return memory.tryTake(bytes, () -> cutOff.add(name));
     }
