@@ -4,20 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.trivet.bench.etcd.Rpc;
 import io.trivet.testing.Poll;
+import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +36,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /** The connections and threads of many clients of one node. It repeats what the node refuses as the manual says, and counts that. */
 final class Crowd implements AutoCloseable {
@@ -38,6 +50,8 @@ final class Crowd implements AutoCloseable {
     final AtomicInteger httpRefusals = new AtomicInteger();
 
     private final URI node;
+    private final ChannelCredentials credentials;
+    private final Optional<String> token;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final SlowLink slow;
     private final Queue<ManagedChannel> open = new ConcurrentLinkedQueue<>();
@@ -61,9 +75,24 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    Crowd(URI node) throws IOException {
-        this.node = node;
+    Crowd(NodeProcess process) throws IOException {
+        this.node = process.http();
+        this.token = option(process, "--token-file")
+                .map(file -> Unchecked.get(() -> Files.readString(file).strip()));
+        this.credentials = option(process, "--ca")
+                .map(file -> Unchecked.get(() -> TlsChannelCredentials.newBuilder()
+                        .trustManager(file.toFile())
+                        .build()))
+                .orElseGet(InsecureChannelCredentials::create);
         this.slow = new SlowLink(node, threads);
+    }
+
+    private static Optional<Path> option(NodeProcess process, String name) {
+        return process.endpoint().stream()
+                .dropWhile(word -> !word.equals(name))
+                .skip(1)
+                .findFirst()
+                .map(Path::of);
     }
 
     /** Runs clients, each on a thread. The result fails as soon as one does. */
@@ -90,8 +119,10 @@ final class Crowd implements AutoCloseable {
 
     ManagedChannel connect(boolean isSlow) {
         URI to = isSlow ? slow.address() : node;
-        ManagedChannel channel = ManagedChannelBuilder.forAddress(to.getHost(), to.getPort())
-                .usePlaintext()
+        Metadata headers = new Metadata();
+        token.ifPresent(secret -> headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), secret));
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress(to.getHost(), to.getPort(), credentials)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
         open.add(channel);
@@ -139,7 +170,7 @@ final class Crowd implements AutoCloseable {
     /** Each request has a connection of its own, and a timeout that leaves the machine's speed out of the test. */
     Reply sendOnce(boolean isSlow, String method, String target, byte[] body) throws IOException {
         URI uri = (isSlow ? slow.address() : node).resolve(target + (target.contains("?") ? "&" : "?") + "timeout=30s");
-        HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
+        HttpURLConnection http = open(uri);
         http.setRequestMethod(method);
         http.setRequestProperty("Accept", "application/x-ndjson");
         http.setRequestProperty("Connection", "close");
@@ -162,6 +193,21 @@ final class Crowd implements AutoCloseable {
             return new Reply(status, InputStream.nullInputStream());
         }
         return new Reply(status, content);
+    }
+
+    String metrics() throws IOException {
+        try (InputStream text = open(node.resolve("/metrics")).getInputStream()) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private HttpURLConnection open(URI uri) throws IOException {
+        HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
+        if (http instanceof HttpsURLConnection https) { // otherwise it trusts only the first cluster of this JVM
+            https.setSSLSocketFactory((SSLSocketFactory) SSLSocketFactory.getDefault());
+        }
+        token.ifPresent(secret -> http.setRequestProperty("Authorization", "Bearer " + secret));
+        return http;
     }
 
     @Override

@@ -2,22 +2,24 @@ package io.trivet.bench.crowd;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.SlowSync;
 import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -39,83 +41,115 @@ class CrowdIT {
     @Test
     @Tag("gate:limits")
     void when_aCrowdMeetsASmallHeap_then_allAreServedOrRefused() throws IOException {
-        run(128, 1, 0.1, 0.3);
+        try (LocalCluster cluster = Clusters.start(spec(128))) {
+            run(cluster, 1, 0.1, 0.3, bystander -> {});
+        }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {DEFAULT_HEAP, 128})
     @Tag("release:limits")
     void when_theCrowdIsLarge_then_allAreServedOrRefused(int heapMib) throws IOException {
-        run(heapMib, System.nanoTime(), 0.5, 2);
-    }
-
-    /** Sizes are drawn from a range, and capped at 1. */
-    private static void run(int heapMib, long usualSeed, double least, double most) throws IOException {
-        long seed = Long.getLong("trivet.seed", usualSeed);
-        ClusterSpec spec = ClusterSpec.of("crowd", 3)
-                .steady()
-                .with("storage.row_cache", "48MiB")
-                .withJavaOptions("-Xmx" + heapMib + "m");
-        try (LocalCluster cluster = Clusters.start(spec)) {
-            NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
-            List<NodeProcess> nodes = List.of(leader, cluster.others(leader).get(0));
-            List<Footprint> before = nodes.stream().map(Footprint::of).toList();
-            Random random = new Random(seed);
-            try (Crowd first = new Crowd(nodes.get(0).http());
-                    Crowd second = new Crowd(nodes.get(1).http())) {
-                double atLeader = random.nextDouble();
-                List<Executable> groups = new ArrayList<>();
-                for (String kind : GROUPS) {
-                    groups.add(start(
-                            random.nextDouble() < atLeader ? first : second,
-                            kind,
-                            Math.min(1, random.nextDouble(least, most)),
-                            Duration.ofMillis(random.nextInt(2_000))));
-                }
-                cluster.nodes().forEach(node -> groups.add(node::requireAlive));
-                assertAll("seed " + seed, groups);
-
-                int refused = first.etcdRefusals.get() + second.etcdRefusals.get();
-                System.out.println("  seed " + seed + ": " + refused + " refusals over gRPC, "
-                        + (first.httpRefusals.get() + second.httpRefusals.get()) + " over HTTP");
-                assertTrue(
-                        heapMib < DEFAULT_HEAP || refused == 0,
-                        "seed " + seed + ": etcd would have served " + refused + " more");
-            }
-            for (int i = 0; i < nodes.size(); i++) {
-                awaitIdle(nodes.get(i), before.get(i));
-            }
+        try (LocalCluster cluster = Clusters.start(spec(heapMib))) {
+            int refused = run(cluster, System.nanoTime(), 0.5, 2, bystander -> {});
+            assertTrue(heapMib < DEFAULT_HEAP || refused == 0, "etcd would have served " + refused + " more");
         }
     }
 
-    /** Returns what waits for the group's end. */
-    private static Executable start(Crowd crowd, String kind, double size, Duration delay) {
-        CompletableFuture<Void> done = crowd.start(1, only -> {
+    /** The crowd is small, as its own cryptography takes most of the CPU. */
+    @Test
+    @Tag("release:limits")
+    void when_aCrowdMeetsTlsTokensSlowDisksAndACrash_then_allAreServedOrRefused() throws IOException {
+        ClusterSpec spec = spec(DEFAULT_HEAP)
+                .withJavaOptions("-XX:TieredStopAtLevel=4")
+                .with("http.request_header_timeout", "60s")
+                .withTls()
+                .withTokens();
+        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
+            cluster.nodes().forEach(node -> node.wrap(SlowSync.wrapper(Duration.ofMillis(10))));
+            Clusters.revive(cluster);
+            cluster.awaitRaisedLevel(Clusters.PATIENCE);
+
+            int refused = run(cluster, System.nanoTime(), 0.05, 0.15, bystander -> {
+                bystander.kill9();
+                bystander.start();
+            });
+
+            assertEquals(0, refused, "calls that etcd would have served");
+            cluster.awaitReady(Clusters.PATIENCE);
+        }
+    }
+
+    private static ClusterSpec spec(int heapMib) {
+        return ClusterSpec.of("crowd", 3)
+                .steady()
+                .with("storage.row_cache", "48MiB")
+                .withJavaOptions("-Xmx" + heapMib + "m");
+    }
+
+    /**
+     * Returns how many gRPC calls were refused. Sizes are drawn from a range, and capped at 1.
+     *
+     * @param fault hits the node without clients once the first group is done
+     */
+    private static int run(LocalCluster cluster, long usualSeed, double least, double most, Consumer<NodeProcess> fault)
+            throws IOException {
+        long seed = Long.getLong("trivet.seed", usualSeed);
+        NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
+        List<NodeProcess> followers = cluster.others(leader);
+        Footprint leaderBefore = Footprint.of(leader);
+        Footprint followerBefore = Footprint.of(followers.get(0));
+        Random random = new Random(seed);
+        Crowd first = new Crowd(leader);
+        Crowd second = new Crowd(followers.get(0));
+        try (first;
+                second) {
+            double atLeader = random.nextDouble();
+            CompletableFuture<Void> anyDone = new CompletableFuture<>();
+            List<Executable> checks = new ArrayList<>();
+            for (String kind : GROUPS) {
+                CompletableFuture<Void> done = start(
+                                random.nextDouble() < atLeader ? first : second,
+                                kind,
+                                Math.min(1, random.nextDouble(least, most)),
+                                Duration.ofMillis(random.nextInt(2_000)))
+                        .whenComplete((served, failure) -> anyDone.complete(null));
+                checks.add(() -> assertDoesNotThrow(done::join, kind));
+            }
+            anyDone.join();
+            fault.accept(followers.get(1));
+            cluster.nodes().forEach(node -> checks.add(node::requireAlive));
+            assertAll("seed " + seed, checks);
+        }
+        int refused = first.etcdRefusals.get() + second.etcdRefusals.get();
+        System.out.println("  seed " + seed + ": " + refused + " refusals over gRPC, "
+                + (first.httpRefusals.get() + second.httpRefusals.get()) + " over HTTP");
+        awaitIdle(leader, first, leaderBefore);
+        awaitIdle(followers.get(0), second, followerBefore);
+        return refused;
+    }
+
+    private static CompletableFuture<Void> start(Crowd crowd, String kind, double size, Duration delay) {
+        return crowd.start(1, only -> {
             Poll.pause(delay);
             long begun = System.nanoTime();
             Group.run(crowd, kind, size);
             System.out.printf("  %s at %.0f%%: %.1f s%n", kind, 100 * size, (System.nanoTime() - begun) / 1e9);
         });
-        return () -> assertDoesNotThrow(done::join, kind);
     }
 
-    private static void awaitIdle(NodeProcess node, Footprint before) {
+    private static void awaitIdle(NodeProcess node, Crowd crowd, Footprint before) {
         for (String metric :
                 List.of("trivet_http_unread_bytes 0.0", "trivet_watches 0.0", "trivet_http_requests_in_flight 1.0")) {
-            Poll.until(metric, Clusters.PATIENCE, () -> metrics(node).contains(metric));
+            Poll.until(
+                    metric,
+                    Clusters.PATIENCE,
+                    () -> Unchecked.get(crowd::metrics).contains(metric));
         }
         Poll.until(node.id() + " is back at " + before, Clusters.PATIENCE, () -> {
             Footprint now = Footprint.of(node);
             System.out.println("  " + node.id() + ": " + before + ", now " + now);
             return now.isBackAt(before);
-        });
-    }
-
-    private static String metrics(NodeProcess node) {
-        return Unchecked.get(() -> {
-            try (InputStream text = node.http().resolve("/metrics").toURL().openStream()) {
-                return new String(text.readAllBytes(), StandardCharsets.UTF_8);
-            }
         });
     }
 }

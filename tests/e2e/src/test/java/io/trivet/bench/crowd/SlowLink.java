@@ -19,7 +19,10 @@ final class SlowLink implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
 
+    private final String scheme;
+
     SlowLink(URI node, Executor threads) throws IOException {
+        scheme = node.getScheme();
         threads.execute(() -> {
             try {
                 while (true) {
@@ -38,7 +41,7 @@ final class SlowLink implements AutoCloseable {
     }
 
     URI address() {
-        return URI.create("http://127.0.0.1:" + listener.getLocalPort());
+        return URI.create(scheme + "://127.0.0.1:" + listener.getLocalPort());
     }
 
     private static void copy(Socket from, Socket to, long nanosPerByte) {
