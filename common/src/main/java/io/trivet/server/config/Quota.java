@@ -47,7 +47,7 @@ public final class Quota {
         return fits;
     }
 
-    /** Takes bytes whatever the limit. */
+    /** Takes bytes, also above the limit. */
     public void take(long bytes) {
         used.addAndGet(bytes);
         if (whole != null) {

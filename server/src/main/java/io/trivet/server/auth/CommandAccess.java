@@ -41,7 +41,7 @@ public final class CommandAccess {
             authorization.requireSome(Access.WRITE_ONLY);
         } else if (command instanceof Command.Compact) {
             authorization.require(Access.WRITE, KeyRange.ALL); // who may delete everything may forget the past
-            authorization.requireCurrent(); // below level 9, replicas compact whatever has become of the token
+            authorization.requireCurrent(); // below level 9, replicas do not check the token
         } else {
             authorization.require(Access.ADMIN, null);
         }

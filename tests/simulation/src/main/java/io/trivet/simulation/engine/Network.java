@@ -43,7 +43,7 @@ public final class Network {
         wrongNames.put(name, to);
     }
 
-    /** As {@link #send}, whatever the names are. */
+    /** As {@link #send}, without resolving a name. */
     public void deliver(int from, int to, Runnable arrived) {
         if (random.nextInt(100) < lostPercent || cut.contains(new Link(from, to))) {
             return;

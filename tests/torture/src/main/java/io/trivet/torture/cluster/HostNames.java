@@ -45,7 +45,7 @@ public final class HostNames {
                 .toList();
     }
 
-    /** The same cluster, with the settings of one node. It listens at its own address, whatever its name resolves to. */
+    /** The same cluster, with the settings of one node. It listens at its own address, even if its name resolves to another. */
     ClusterSpec configure(ClusterSpec spec, int node) {
         return spec.with("raft.listen", address(node) + ":" + port()).withJavaOptions("-Djdk.net.hosts.file=" + file);
     }
