@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Reads what the leader of two voters sends to the other, which must acknowledge each entry before it is committed. */
 @Tag("gate")
-@Tag("gate")
 class CommitNoticeClusterTest extends ChangingCluster {
     private static final int HEADER_BYTES = 17;
     private static final int APPEND_ENTRIES = 18;

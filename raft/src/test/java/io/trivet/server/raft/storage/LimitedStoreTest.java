@@ -99,7 +99,6 @@ class LimitedStoreTest {
 
     /** RocksDB stops all writes at 36 new tables, and a database that is opened anew does not know of the shortage. */
     @Test
-    @Tag("gate")
     void when_tablesAwaitACompactionThatDoesNotFit_then_writesGoOnAfterAStartAndASnapshot() throws Exception {
         disk.inodes = new Inodes(10_000, 0);
         try (LimitedStore limited = open()) {
