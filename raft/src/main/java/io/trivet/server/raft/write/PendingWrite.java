@@ -3,6 +3,7 @@ package io.trivet.server.raft.write;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -66,9 +67,21 @@ final class PendingWrite {
         return patience != null && patience.hasPassed();
     }
 
-    /** Whether short writes may pass it. A member forwards only a few MiB at a time, so its messages keep their places. */
+    /**
+     * Whether short writes may pass it. A member's messages keep their places, as it forwards only a few MiB at a time. So do a node's own commands,
+     * on which locks and expiry depend.
+     */
     boolean givesWay() {
-        return !isForwarded && bytes > LONG_BYTES;
+        return bytes > LONG_BYTES && hasLocalValues();
+    }
+
+    /** Whether it carries values from a client of this node. */
+    boolean hasLocalValues() {
+        Command command = writes.get(0).command();
+        return !isForwarded
+                && (command instanceof Command.Put
+                        || command instanceof Command.Transaction
+                        || command instanceof Command.Lock);
     }
 
     boolean sharesEntry() {

@@ -160,9 +160,9 @@ public final class WriteQueue {
         }
     }
 
-    /** Short writes are limited by their number. Forwarded ones are limited by their members' windows, until those time out. */
+    /** Short writes are limited by their number. Local clients leave room for the members' windows, and for this node's own commands. */
     private boolean hasMemoryFor(PendingWrite write) {
-        long most = maxBytes + (write.isForwarded ? 4 * Window.BYTES_IN_FLIGHT : 0);
+        long most = maxBytes + (write.hasLocalValues() ? 0 : 4 * Window.BYTES_IN_FLIGHT);
         return write.bytes <= SHORT_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < most;
     }
 
@@ -398,7 +398,7 @@ public final class WriteQueue {
     /**
      * Tells a client that its time is over. A write that only waits for its turn keeps it, so that a slow disk does not cost
      * the renewal of a lease or the release of a lock. Its outcome is then unknown, as that of a write in flight. A deferred
-     * write is refused, or it could overwrite its client's next one.
+     * write is refused, as its client's next one would pass it.
      */
     private void expire(PendingWrite write) {
         FailureException refusal;

@@ -650,6 +650,7 @@ class WriteQueueTest {
         private void endAll() {
             for (int i = 0; i < sent.size(); i++) {
                 sent.get(i).end();
+                pass(WriteQueue.RETRY);
             }
         }
 
@@ -661,6 +662,18 @@ class WriteQueueTest {
             endAll();
 
             assertEquals("[1] [2] [3] [4] [5] [14, 15] [6] [7] [8] [9] [10] [11] [12]", batches());
+        }
+
+        /** Without it, they would lose their places. */
+        @Test
+        void when_theHeartbeatOfManyLockWaitersIsLate_then_itKeepsItsTurn() {
+            node.apply(List.of(new Write(new Command.RaiseLevel(Level.NEWEST))));
+            var waiter = new Command.KeepWaiting.LockTicket(new byte[20], new byte[16]);
+            propose(new Write(new Command.KeepWaiting(Collections.nCopies(600, waiter))));
+            pass(TIMEOUT);
+            endAll();
+
+            assertEquals("[1] [2] [3] [4] [5] [-1]", batches());
         }
 
         /** Otherwise it could overwrite its client's next write. */
