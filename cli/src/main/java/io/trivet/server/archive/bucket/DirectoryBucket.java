@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class DirectoryBucket implements Bucket {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
+    public String put(String name, Path file) throws IOException {
         requireRoot();
         Path object = root.resolve(name);
         String random = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
@@ -118,6 +119,7 @@ public final class DirectoryBucket implements Bucket {
                 Disk.sync(directory);
             }
             Disk.sync(root);
+            return Files.getLastModifiedTime(object).toString();
         } catch (IOException e) {
             deleteQuietly(part);
             throw failure("cannot write " + object, e);
@@ -193,10 +195,11 @@ public final class DirectoryBucket implements Bucket {
     }
 
     @Override
-    public void list(String prefix, Listing listing) throws IOException {
+    public void list(String prefix, String from, Listing listing) throws IOException {
         walk(prefix, file -> {
             if (!PART.matcher(file.name).matches()) {
-                listing.accept(file.name, file.attributes.size());
+                FileTime modified = file.attributes.lastModifiedTime();
+                listing.accept(new Item(file.name, file.attributes.size(), modified.toInstant(), modified.toString()));
             }
         });
     }

@@ -118,10 +118,10 @@ public final class S3Bucket implements Bucket {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
+    public String put(String name, Path file) throws IOException {
         try (FileChannel source = FilePart.open(file)) {
             List<FilePart> parts = new FilePart(source, 0, source.size()).split(partBytes);
-            requireTag(name, parts.size() == 1 ? putWhole(name, parts.get(0)) : putParts(name, parts));
+            return requireTag(name, parts.size() == 1 ? putWhole(name, parts.get(0)) : putParts(name, parts));
         } catch (IOException | RuntimeException e) {
             throw failures.of(Action.WRITE, name, e);
         }
@@ -220,9 +220,11 @@ public final class S3Bucket implements Bucket {
     }
 
     @Override
-    public void list(String prefix, Listing listing) throws IOException {
-        ListObjectsV2Request.Builder request =
-                ListObjectsV2Request.builder().bucket(location.bucket()).prefix(location.key(prefix));
+    public void list(String prefix, String from, Listing listing) throws IOException {
+        ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
+                .bucket(location.bucket())
+                .prefix(location.key(prefix))
+                .startAfter(from.isEmpty() ? null : location.key(from));
         String token = null;
         while (true) {
             ListObjectsV2Response page = call(Action.LIST, prefix, () -> client.listObjectsV2(request.build()));
@@ -235,7 +237,11 @@ public final class S3Bucket implements Bucket {
             for (S3Object object : page.contents()) {
                 String key = object.key();
                 if (key.startsWith(location.key(prefix)) && !key.endsWith("/")) { // consoles make those as directories
-                    listing.accept(key.substring(location.prefix().length()), object.size());
+                    listing.accept(new Item(
+                            key.substring(location.prefix().length()),
+                            object.size(),
+                            Objects.requireNonNullElse(object.lastModified(), Instant.EPOCH),
+                            String.valueOf(object.eTag())));
                 }
             }
             if (!hasMore) {

@@ -56,7 +56,7 @@ public final class Catalog {
     /** @param observer receives each name */
     static Catalog read(Bucket bucket, Consumer<ObjectName> observer) throws ArchiveException {
         Catalog catalog = new Catalog(bucket.toString(), observer);
-        Archive.list(bucket, "", catalog::add);
+        Archive.list(bucket, "", item -> catalog.add(item.name(), item.bytes()));
         if (catalog.timelines.isEmpty()) {
             throw catalog.elsewhere.isEmpty()
                     ? new ArchiveException(

@@ -94,7 +94,9 @@ final class Segments implements AutoCloseable {
         while (!days.isEmpty()
                 && (listed.isEmpty()
                         || days.element().after() <= listed.element().name().after())) {
-            Archive.list(archive.bucket(), days.remove().prefix(), (text, bytes) -> {
+            Archive.list(archive.bucket(), days.remove().prefix(), item -> {
+                String text = item.name();
+                long bytes = item.bytes();
                 ObjectName name = ObjectName.parse(text);
                 if (name != null && name.end().index() > after && name.end().index() <= last) {
                     listed.add(new Listed(name, Math.min(LONGEST_BYTES, bytes * MAX_INFLATION)));

@@ -228,7 +228,9 @@ public final class Verifier {
                 return;
             }
             Timeline now = new Timeline(timeline);
-            Archive.list(session.archive().bucket(), timeline.prefix() + "base/", (text, bytes) -> {
+            Archive.list(session.archive().bucket(), timeline.prefix() + "base/", item -> {
+                String text = item.name();
+                long bytes = item.bytes();
                 ObjectName base = ObjectName.parse(text);
                 if (base != null) {
                     now.add(base, bytes);

@@ -22,7 +22,9 @@ final class Resumption {
     /** @param least the timeline to begin, unless it or a later one of its incarnation exists */
     static Resumption find(Bucket bucket, TimelineId least, Policy policy) throws IOException {
         Resumption found = new Resumption(least, policy);
-        bucket.list(TimelineId.prefix(least.cluster()), (text, bytes) -> {
+        bucket.list(TimelineId.prefix(least.cluster()), item -> {
+            String text = item.name();
+            long bytes = item.bytes();
             ObjectName name = ObjectName.parse(text);
             if (name != null && name.timeline().incarnation().equals(least.incarnation())) {
                 found.add(name, bytes);

@@ -92,7 +92,9 @@ final class Retention {
         }
 
         private void list(String prefix, ObjLongConsumer<ObjectName> listing) throws IOException {
-            bucket.list(prefix, (text, bytes) -> {
+            bucket.list(prefix, item -> {
+                String text = item.name();
+                long bytes = item.bytes();
                 ObjectName name = ObjectName.parse(text);
                 if (name != null) {
                     listing.accept(name, bytes);

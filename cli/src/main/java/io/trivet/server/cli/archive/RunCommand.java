@@ -126,7 +126,7 @@ final class RunCommand extends ClusterCommand {
     /** A mistake in the URL or the credentials ends the command at once. A target that is down is waited for. */
     private static void requireAccess(Bucket bucket) throws IOException {
         try {
-            bucket.list("", (name, bytes) -> {
+            bucket.list("", item -> {
                 throw new CancellationException(); // one is enough
             });
         } catch (CancellationException e) {

@@ -50,7 +50,7 @@ abstract class BucketContract {
                 assertArrayEquals(bytes(size), in.readAllBytes());
             }
             List<String> listed = new ArrayList<>();
-            bucket.list(size + "/", (found, bytes) -> listed.add(found + " " + bytes));
+            bucket.list(size + "/", item -> listed.add(item.name() + " " + item.bytes()));
             assertEquals(List.of(name + " " + size), listed);
         }
     }
@@ -73,7 +73,7 @@ abstract class BucketContract {
         for (String name : List.of("log/1/a", "log/1/b", "log/2/a")) {
             put(name, 1);
         }
-        bucket.list("", (name, bytes) -> bucket.delete(name));
+        bucket.list("", item -> bucket.delete(item.name()));
         assertEquals(List.of(), names(bucket, ""));
     }
 
@@ -81,7 +81,7 @@ abstract class BucketContract {
     void when_aListingFails_then_itsFailurePasses() throws IOException {
         put("a/b", 1);
         IOException failure = new IOException("of the caller");
-        Bucket.Listing failing = (name, bytes) -> {
+        Bucket.Listing failing = item -> {
             throw failure;
         };
         assertSame(failure, assertThrows(IOException.class, () -> bucket.list("", failing)));
@@ -130,7 +130,7 @@ abstract class BucketContract {
 
     static List<String> names(Bucket bucket, String prefix) throws IOException {
         List<String> names = new ArrayList<>();
-        bucket.list(prefix, (name, bytes) -> names.add(name));
+        bucket.list(prefix, item -> names.add(item.name()));
         return names;
     }
 

@@ -70,7 +70,8 @@ class DirectoryBucketTest extends BucketContract {
             put(name, 1);
         }
         List<String> listed = new ArrayList<>();
-        bucket.list("", (name, bytes) -> {
+        bucket.list("", item -> {
+            String name = item.name();
             listed.add(name);
             bucket.delete("b/1");
         });

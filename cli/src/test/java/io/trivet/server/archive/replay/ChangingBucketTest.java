@@ -69,12 +69,12 @@ class ChangingBucketTest {
             }
 
             @Override
-            public void list(String prefix, Listing listing) throws IOException {
-                real.list(prefix, listing);
+            public void list(String prefix, String from, Listing listing) throws IOException {
+                real.list(prefix, from, listing);
             }
 
             @Override
-            public void put(String name, Path file) {
+            public String put(String name, Path file) {
                 throw new AssertionError("a replay only reads");
             }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,9 @@ final class MemoryBucket implements Bucket {
 
     List<Timeline> timelines(String prefix) throws IOException {
         Map<TimelineId, Timeline> timelines = new LinkedHashMap<>();
-        list(prefix, (text, size) -> {
+        list(prefix, item -> {
+            String text = item.name();
+            long size = item.bytes();
             ObjectName name = ObjectName.parse(text);
             if (name != null) {
                 timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, size);
@@ -42,11 +45,12 @@ final class MemoryBucket implements Bucket {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
+    public String put(String name, Path file) throws IOException {
         call();
         if (objects.putIfAbsent(name, Files.readAllBytes(file)) != null) {
             throw new AssertionError(name + " is overwritten");
         }
+        return "";
     }
 
     @Override
@@ -55,11 +59,11 @@ final class MemoryBucket implements Bucket {
     }
 
     @Override
-    public void list(String prefix, Listing listing) throws IOException {
+    public void list(String prefix, String from, Listing listing) throws IOException {
         call();
         for (Map.Entry<String, byte[]> object : new TreeMap<>(objects).entrySet()) {
             if (object.getKey().startsWith(prefix)) {
-                listing.accept(object.getKey(), object.getValue().length);
+                listing.accept(new Item(object.getKey(), object.getValue().length, Instant.EPOCH, ""));
             }
         }
         afterListing.run();
