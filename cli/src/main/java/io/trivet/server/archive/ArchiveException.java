@@ -21,7 +21,7 @@ public final class ArchiveException extends Exception {
         this(exitCode(cause.kind()), String.valueOf(cause.getMessage()), cause);
     }
 
-    private static ExitCode exitCode(BucketException.Kind kind) {
+    public static ExitCode exitCode(BucketException.Kind kind) {
         return switch (kind) {
             case MISSING -> ExitCode.BACKUP;
             case REFUSED -> ExitCode.CONFIGURATION;

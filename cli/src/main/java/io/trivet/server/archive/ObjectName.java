@@ -1,5 +1,7 @@
 package io.trivet.server.archive;
 
+import io.trivet.server.archive.bucket.Bucket;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -68,8 +70,29 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         }
     }
 
+    /** Receives the objects of an archive. */
+    @FunctionalInterface
+    public interface Receiver {
+        void accept(ObjectName name, Bucket.Item item) throws IOException;
+    }
+
+    /** Parses a listing, and passes over foreign objects. */
+    public static Bucket.Listing listing(Receiver receiver) {
+        return item -> {
+            ObjectName name = parse(item.name());
+            if (name != null) {
+                receiver.accept(name, item);
+            }
+        };
+    }
+
     private static long number(Matcher form, String group) {
         return Long.parseLong(form.group(group));
+    }
+
+    /** Of its recipients. */
+    public String fingerprint() {
+        return random.substring(0, 4);
     }
 
     public boolean isBase() {

@@ -31,8 +31,6 @@ public final class Timeline {
     private final NavigableMap<Long, Point> spans = new TreeMap<>();
 
     private long bytes;
-    private long newestBaseBytes;
-    private long logBytesSinceBase;
 
     public Timeline(TimelineId id) {
         this.id = id;
@@ -46,12 +44,6 @@ public final class Timeline {
         bytes += size;
         if (name.isBase()) {
             bases.add(name);
-            if (name.equals(bases.last())) {
-                newestBaseBytes = size;
-                logBytesSinceBase = 0;
-            }
-        } else if (bases.isEmpty() || name.end().index() > bases.last().after()) {
-            logBytesSinceBase += size;
         }
         join(name.after(), name.end());
     }
@@ -93,25 +85,8 @@ public final class Timeline {
         return spans.isEmpty() ? null : spans.lastEntry().getValue();
     }
 
-    /** Whether the state after an entry can be restored. */
-    public boolean covers(long index) {
-        Map.Entry<Long, Point> span = spans.floorEntry(index);
-        return span != null
-                && span.getValue().index() >= index
-                && bases.stream().anyMatch(base -> base.after() >= span.getKey() && base.after() <= index);
-    }
-
     /** The size of all objects. */
     public long bytes() {
         return bytes;
-    }
-
-    public long newestBaseBytes() {
-        return newestBaseBytes;
-    }
-
-    /** About the size of the segments after the newest base. */
-    public long logBytesSinceBase() {
-        return logBytesSinceBase;
     }
 }

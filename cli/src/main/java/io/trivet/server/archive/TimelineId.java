@@ -33,10 +33,6 @@ public record TimelineId(String cluster, String incarnation, int number) {
         return this + "/";
     }
 
-    public TimelineId next() {
-        return new TimelineId(cluster, incarnation, number + 1);
-    }
-
     @Override
     public String toString() {
         return prefix(cluster) + incarnation + "-" + number;

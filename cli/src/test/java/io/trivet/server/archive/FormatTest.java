@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -147,8 +146,6 @@ class FormatTest {
                             .map(range ->
                                     range.start().index() + ".." + range.end().index())
                             .toList());
-            assertTrue(timeline.covers(3) && timeline.covers(9) && timeline.covers(18));
-            assertFalse(timeline.covers(2) || timeline.covers(11) || timeline.covers(21));
         }
     }
 }

@@ -111,7 +111,9 @@ public final class Archive {
             if (e.kind() == BucketException.Kind.MISSING) {
                 throw new DamageException(Kind.MISSING, name + " is missing", e);
             }
-            throw new ArchiveException(e);
+            // Fails if the whole bucket is down, so that no other object is tried.
+            list(bucket, name.timeline().prefix() + "base/", item -> {});
+            throw new DamageException(Kind.UNREADABLE, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new ArchiveException(
                     ExitCode.STORAGE, "cannot read " + name + " in " + bucket + ": " + Disk.reason(e), e);

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One listing of an archive. Its memory grows with bases, gaps and days, not with segments. One thread. */
@@ -37,26 +37,32 @@ public final class Catalog {
     private final String url;
     private final Map<TimelineId, Timeline> timelines = new HashMap<>();
     private final Map<TimelineId, Map<String, Day>> days = new HashMap<>();
-    private final Consumer<ObjectName> observer;
+    private final BiConsumer<ObjectName, Bucket.Item> observer;
     private long highestRevision;
 
     /** The URLs of the archives that foreign objects belong to. */
     private final Set<String> elsewhere = new TreeSet<>();
 
-    private Catalog(String url, Consumer<ObjectName> observer) {
+    private Catalog(String url, BiConsumer<ObjectName, Bucket.Item> observer) {
         this.observer = observer;
         this.url = url.replaceFirst("/+$", "");
     }
 
     /** @throws ArchiveException also if there is no archive at the URL */
     public static Catalog read(Bucket bucket) throws ArchiveException {
-        return read(bucket, name -> {});
+        return read(bucket, (name, item) -> {});
     }
 
     /** @param observer receives each name */
-    static Catalog read(Bucket bucket, Consumer<ObjectName> observer) throws ArchiveException {
+    static Catalog read(Bucket bucket, BiConsumer<ObjectName, Bucket.Item> observer) throws ArchiveException {
         Catalog catalog = new Catalog(bucket.toString(), observer);
-        Archive.list(bucket, "", item -> catalog.add(item.name(), item.bytes()));
+        Bucket.Listing objects = ObjectName.listing(catalog::add);
+        Archive.list(bucket, "", item -> {
+            objects.accept(item);
+            if (catalog.timelines.isEmpty() && catalog.elsewhere.size() < MAX_HINTS) {
+                catalog.findRoot(item.name());
+            }
+        });
         if (catalog.timelines.isEmpty()) {
             throw catalog.elsewhere.isEmpty()
                     ? new ArchiveException(
@@ -69,17 +75,11 @@ public final class Catalog {
         return catalog;
     }
 
-    private void add(String text, long bytes) {
-        ObjectName name = ObjectName.parse(text);
-        if (name == null) {
-            if (timelines.isEmpty() && elsewhere.size() < MAX_HINTS) {
-                findRoot(text);
-            }
-            return;
-        }
-        timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, bytes);
+    private void add(ObjectName name, Bucket.Item item) {
+        String text = item.name();
+        timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, item.bytes());
         highestRevision = Math.max(highestRevision, name.end().revision());
-        observer.accept(name);
+        observer.accept(name, item);
         if (!name.isBase()) {
             Day day = new Day(
                     text.substring(0, text.lastIndexOf('/') + 1),

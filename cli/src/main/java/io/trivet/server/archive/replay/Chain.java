@@ -1,51 +1,163 @@
 package io.trivet.server.archive.replay;
 
+import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.DamageException.Kind;
 import io.trivet.statemachine.command.Entry;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Proves that segments are one history. They must come in the order of {@link Segments}. One thread. */
-final class Chain {
-    /** The one that reaches furthest. No later one begins earlier, so it has every entry that a later one repeats. */
-    private record Furthest(ObjectName name, Segment segment) {}
-
-    private @Nullable Furthest furthest;
-
-    /** Requires a segment to agree with those before it, where they overlap. */
-    void add(ObjectName name, Segment segment) throws DamageException {
-        Furthest known = furthest;
-        if (known != null) {
-            long last = Math.min(name.end().index(), known.name().end().index());
-            if (!between(segment.entries(), name.after(), last)
-                    .equals(between(known.segment().entries(), name.after(), last))) {
-                throw new DamageException(
-                        Kind.CONFLICT, known.name() + " and " + name + " have different entries at the same index");
-            }
-        }
-        if (known == null || name.end().index() > known.name().end().index()) {
-            furthest = new Furthest(name, segment);
+/**
+ * The log after a base, and the one place that proves it to be one history. It gives an entry only if that continues the one before, and
+ * all usable segments agree on it. It passes over an unusable segment only if others have its entries. One thread.
+ */
+final class Chain implements AutoCloseable {
+    /** The entries that come next. */
+    record Link(ObjectName segment, List<Entry> entries) {
+        /** Its revision may be an upper bound. */
+        Point end() {
+            Stamp last = Stamp.of(entries.get(entries.size() - 1));
+            Point end = segment.end();
+            return last.equals(end.stamp())
+                    ? end
+                    : new Point(last, end.revision(), false, Instant.ofEpochMilli(last.wallMillis()));
         }
     }
 
-    /** The entries of a segment that follow a stamp. The segment must end after the stamp's index. */
-    static List<Entry> after(Stamp reached, ObjectName name, Segment segment) throws DamageException {
-        List<Entry> same = between(segment.entries(), reached.index() - 1, reached.index());
-        Stamp link = same.isEmpty() ? segment.previous() : Stamp.of(same.get(0));
-        if (!link.equals(reached)) {
+    private record Furthest(ObjectName name, Segment segment) {}
+
+    private final TimelineId timeline;
+    private final Segments segments;
+    private final BiConsumer<ObjectName, DamageException> observer;
+
+    /** Why objects that end after {@link #passed} are unusable. */
+    private final Map<ObjectName, DamageException> unusable = new LinkedHashMap<>();
+
+    private @Nullable Furthest furthest;
+    private Stamp reached;
+
+    /** No entry with writes lies between {@link #reached} and this index. */
+    private long passed;
+
+    private long count;
+
+    /** @param observer receives each unusable object that the chain has passed */
+    Chain(
+            Archive archive,
+            Catalog catalog,
+            ObjectName base,
+            long last,
+            BiConsumer<ObjectName, DamageException> observer) {
+        this.timeline = base.timeline();
+        this.segments = new Segments(archive, catalog.days(timeline), base.after(), last);
+        this.observer = observer;
+        this.reached = base.end().stamp();
+        this.passed = base.after();
+    }
+
+    /**
+     * Null once it has given all entries up to an index.
+     *
+     * @throws DamageException when the log cannot be continued
+     */
+    @Nullable Link next(long last) throws DamageException, ArchiveException {
+        while (true) {
+            while (segments.nextAfter() <= passed) {
+                add(segments.next());
+            }
+            for (ObjectName name : List.copyOf(unusable.keySet())) {
+                if (name.end().index() <= passed) {
+                    observer.accept(name, Objects.requireNonNull(unusable.remove(name)));
+                }
+            }
+            long upTo = Math.min(last, segments.nextAfter());
+            Furthest source = furthest;
+            if (passed >= last) {
+                return null;
+            } else if (source == null || source.name().end().index() <= passed) {
+                throw unusable.isEmpty() ? missing(upTo) : DamageException.ofAll(unusable.values());
+            }
+            requireLink(source.name(), source.segment());
+            Link link = new Link(source.name(), between(source.segment().entries(), passed, upTo));
+            passed = Math.min(upTo, source.name().end().index());
+            if (!link.entries().isEmpty()) {
+                reached = link.end().stamp();
+                return link;
+            }
+        }
+    }
+
+    private void add(Segments.Pending pending) throws DamageException, ArchiveException {
+        ObjectName name = pending.name();
+        Segment segment;
+        count++;
+        try {
+            segment = pending.await();
+            if (name.end().index() <= passed) {
+                return;
+            }
+            requireLink(name, segment);
+        } catch (DamageException e) {
+            addUnusable(name, e);
+            return;
+        }
+        Furthest known = furthest;
+        long shared = Math.min(
+                name.end().index(), known == null ? passed : known.name().end().index());
+        if (known != null
+                && !between(segment.entries(), passed, shared)
+                        .equals(between(known.segment().entries(), passed, shared))) {
+            throw new DamageException(
+                    Kind.CONFLICT,
+                    known.name() + " and " + name
+                            + " have different entries at the same index, so a copy of the cluster has written one of them");
+        }
+        furthest = name.end().index() > shared ? new Furthest(name, segment) : known;
+    }
+
+    private void requireLink(ObjectName name, Segment segment) throws DamageException {
+        int before = countUpTo(segment.entries(), passed);
+        if (!reached.equals(
+                before == 0 ? segment.previous() : Stamp.of(segment.entries().get(before - 1)))) {
             throw new DamageException(
                     Kind.CORRUPT,
                     name + " is of another history: it does not continue entry " + reached.index() + " of term "
                             + reached.term());
         }
-        return between(segment.entries(), reached.index(), Long.MAX_VALUE);
+    }
+
+    private DamageException missing(long last) {
+        return new DamageException(
+                Kind.MISSING,
+                "the segments of " + timeline + " after index " + passed + " and up to " + last + " are missing");
+    }
+
+    /** It counts as a cause if the chain breaks before its end. */
+    void addUnusable(ObjectName name, DamageException damage) {
+        unusable.put(name, damage);
+    }
+
+    /** Goes on after a later entry. The segments before it are still read. */
+    void skipTo(Stamp stamp) {
+        reached = stamp;
+        passed = stamp.index();
+    }
+
+    /** Of the segments that were read. */
+    long count() {
+        return count;
     }
 
     /** Those after one index and up to another. */
@@ -60,10 +172,8 @@ final class Chain {
         return found >= 0 ? found + 1 : -found - 1;
     }
 
-    /** No segment has the entries after one index and up to another. */
-    static DamageException missing(TimelineId timeline, long after, long last) {
-        return new DamageException(
-                Kind.MISSING,
-                "the segments of " + timeline + " after index " + after + " and up to " + last + " are missing");
+    @Override
+    public void close() {
+        segments.close();
     }
 }

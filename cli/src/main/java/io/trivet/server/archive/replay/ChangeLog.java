@@ -6,8 +6,8 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.replay.Chain.Link;
 import io.trivet.server.archive.replay.DamageException.Kind;
-import io.trivet.server.archive.replay.Replay.Link;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.Store;
@@ -61,7 +61,7 @@ public final class ChangeLog {
      * @throws ArchiveException also at the end, if the window has a gap
      */
     public String run(@Nullable String wanted) throws ArchiveException {
-        Catalog catalog = Catalog.read(session.archive().bucket(), window);
+        Catalog catalog = Catalog.read(session.archive().bucket(), (name, item) -> window.accept(name));
         List<Timeline> timelines = catalog.timelines(wanted);
         List<Timeline> having = timelines.stream().filter(this::overlaps).toList();
         if (having.isEmpty()) {
@@ -149,7 +149,7 @@ public final class ChangeLog {
                     throw e;
                 }
             } catch (DamageException e) {
-                if (e.kind() == Kind.LOCKED) {
+                if (e.exitCode() != ExitCode.BACKUP) {
                     throw new ArchiveException(e.exitCode(), e.text(), e);
                 }
                 long last = passed;

@@ -1,9 +1,13 @@
 package io.trivet.server.archive.replay;
 
+import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.failure.ExitCode;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An object cannot be used. Another one may have the same entries. The message names the object and the cause. */
@@ -15,6 +19,8 @@ final class DamageException extends Exception {
         /** No private key fits. */
         LOCKED,
         NEWER,
+        /** The bucket works, but fails to give this object. */
+        UNREADABLE,
         /** Intact objects contradict each other, so no other object helps. */
         CONFLICT
     }
@@ -44,15 +50,20 @@ final class DamageException extends Exception {
                 cause);
     }
 
-    /** All alternatives have failed. It has the kind of the first. */
-    static DamageException ofAll(List<DamageException> failures) {
-        DamageException first = failures.get(0);
-        String message = failures.stream()
-                .filter(failure -> failure.kind != Kind.LOCKED || failure.equals(first))
-                .limit(MAX_NAMED)
-                .map(DamageException::text)
-                .collect(Collectors.joining("; "));
-        return new DamageException(first.kind, message, first);
+    /** All alternatives have failed. Objects for other keys come last: a second archiver's are seldom the cause. */
+    static DamageException ofAll(Collection<DamageException> failures) {
+        List<DamageException> named = Stream.concat(
+                        failures.stream()
+                                .filter(failure -> failure.kind != Kind.LOCKED)
+                                .limit(MAX_NAMED),
+                        failures.stream()
+                                .filter(failure -> failure.kind == Kind.LOCKED)
+                                .limit(1))
+                .toList();
+        return new DamageException(
+                named.get(0).kind,
+                named.stream().map(DamageException::text).collect(Collectors.joining("; ")),
+                named.get(0));
     }
 
     Kind kind() {
@@ -64,6 +75,11 @@ final class DamageException extends Exception {
     }
 
     ExitCode exitCode() {
+        if (getCause() instanceof DamageException first) {
+            return first.exitCode();
+        } else if (getCause() instanceof BucketException failure) {
+            return ArchiveException.exitCode(failure.kind());
+        }
         return kind == Kind.LOCKED ? ExitCode.CONFIGURATION : ExitCode.BACKUP;
     }
 }

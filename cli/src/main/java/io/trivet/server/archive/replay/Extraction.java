@@ -1,13 +1,15 @@
 package io.trivet.server.archive.replay;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.replay.Chain.Link;
 import io.trivet.server.archive.replay.DamageException.Kind;
-import io.trivet.server.archive.replay.Replay.Link;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Restore;
 import io.trivet.server.backup.Source;
@@ -16,25 +18,20 @@ import io.trivet.server.backup.Target.Saved;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
-import io.trivet.statemachine.command.Entry;
-import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.Migration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an ordinary backup of one point of an archive. One thread, once. */
 public final class Extraction {
     /** Retention may delete what a listing had. The next listing has the bases that have replaced it. */
     private static final int MAX_LISTINGS = 3;
-
-    /** The clocks of leaders may differ by this much, and a time is still not ambiguous. */
-    private static final Duration SKEW = Duration.ofSeconds(1);
 
     /**
      * @param time the backup is the cluster's state at this time
@@ -47,6 +44,9 @@ public final class Extraction {
     private final Target target;
     private final String version;
 
+    /** Null unless the goal is a time. */
+    private @Nullable TimeSearch times;
+
     /** @param version of this software, written into the backup */
     public Extraction(Session session, Goal goal, Target target, String version) {
         this.session = session;
@@ -58,26 +58,28 @@ public final class Extraction {
     /** @param wanted as for {@link Catalog#timelines(String)} */
     public Result run(@Nullable String wanted) throws ArchiveException, BackupException {
         for (int listing = 1; ; listing++) {
-            Window window = goal instanceof Goal.At at
-                    ? new Window(at.time().plus(SKEW), at.time().minus(SKEW))
-                    : new Window(Instant.MAX, Instant.MIN);
-            Catalog catalog = Catalog.read(session.archive().bucket(), window);
+            Bucket bucket = session.archive().bucket();
+            times = goal instanceof Goal.At at
+                    ? new TimeSearch(at, session.clock().instant())
+                    : null;
+            Catalog catalog = times == null ? Catalog.read(bucket) : times.list(bucket);
             Timeline timeline = choose(catalog, catalog.timelines(wanted));
             Range range = Objects.requireNonNull(rangeIn(timeline));
-            List<ObjectName> bases = range.bases().stream()
-                    .filter(base -> goal.positionOf(base.end()) <= goal.position())
+            // A base before a gap still proves the nearest point.
+            List<ObjectName> bases = timeline.bases().stream()
+                    .filter(base -> base.after() <= range.end().index() && precedesGoal(base))
                     .toList();
             Point reached = null;
             try (Replay replay = Replay.open(session, catalog, range, bases)) {
                 try {
-                    return extract(catalog, window, timeline, range, replay);
+                    return extract(catalog, timeline, range, replay);
                 } catch (DamageException e) {
-                    reached = replay.lastBefore(e);
+                    reached = replay.reached();
                     throw e;
                 }
             } catch (DamageException e) {
                 if (e.kind() != Kind.MISSING || listing == MAX_LISTINGS) {
-                    throw refusal(e, catalog, timeline, range, reached);
+                    throw refusal(e, catalog, timeline, bases, reached);
                 }
                 session.notes().accept(e.text() + "; listing the archive again");
             }
@@ -101,13 +103,19 @@ public final class Extraction {
     private @Nullable Range rangeIn(Timeline timeline) {
         Range found = null;
         for (Range range : timeline.ranges()) {
-            boolean hasGoal = goal instanceof Goal.Latest
+            boolean reaches = goal instanceof Goal.Latest
                     ? Gap.after(range, timeline) == null
-                    : goal.positionOf(range.start()) <= goal.position()
-                            && goal.position() <= goal.positionOf(Points.end(range));
-            found = hasGoal ? range : found;
+                    : times != null
+                            ? times.mayReach(timeline.id(), range.end())
+                            : goal.position() <= range.end().revision();
+            found = reaches && range.bases().stream().anyMatch(this::precedesGoal) ? range : found;
         }
         return found;
+    }
+
+    private boolean precedesGoal(ObjectName base) {
+        long position = goal.positionOf(base.end());
+        return times == null ? position <= goal.position() : times.includes(base.timeline(), base.after(), position);
     }
 
     private String whyNot(List<Timeline> timelines) {
@@ -131,37 +139,58 @@ public final class Extraction {
         return isLater ? ", which ends with its last archived write" : "";
     }
 
-    /** @param reached null if no base could be opened */
+    /**
+     * Names only points that it has read.
+     *
+     * @param reached null if none of the bases that were tried could be opened
+     */
     private ArchiveException refusal(
-            DamageException damage, Catalog catalog, Timeline timeline, Range range, @Nullable Point reached) {
-        if (damage.kind() == Kind.LOCKED) {
-            return new ArchiveException(damage.exitCode(), damage.text(), damage);
-        }
+            DamageException damage, Catalog catalog, Timeline timeline, List<ObjectName> tried, @Nullable Point reached)
+            throws ArchiveException {
         Nearest nearest = new Nearest(catalog, goal);
         if (reached != null) {
             nearest.before(timeline, reached);
-        } else {
-            timeline.ranges().stream()
-                    .filter(earlier -> earlier.end().index() < range.start().index())
-                    .forEach(earlier -> nearest.before(timeline, Points.end(earlier)));
         }
-        timeline.bases().stream()
-                .filter(base -> goal.positionOf(base.end()) > goal.position())
-                .forEach(base -> nearest.after(timeline, base.end()));
+        for (ObjectName base : timeline.bases()) {
+            if (!tried.contains(base) && opens(base)) {
+                nearest.after(timeline, base.end());
+                break;
+            }
+        }
         return nearest.refusal(goal + " cannot be restored: " + damage.text(), damage);
     }
 
-    private Result extract(Catalog catalog, Window window, Timeline timeline, Range range, Replay replay)
+    private boolean opens(ObjectName base) throws ArchiveException {
+        try {
+            Replica.open(session.archive(), base, session.work(), session.progress())
+                    .close();
+            return true;
+        } catch (DamageException e) {
+            return false;
+        }
+    }
+
+    private Result extract(Catalog catalog, Timeline timeline, Range range, Replay replay)
             throws DamageException, ArchiveException, BackupException {
         Store store = replay.replica().store();
         Instant time;
         if (goal instanceof Goal.Revision wanted) {
             reach(wanted.revision(), catalog, timeline, replay);
             time = Instant.ofEpochMilli(store.wallMillis());
+        } else if (times != null) {
+            TimeSearch search = times;
+            boolean isCovered = advance(
+                            replay,
+                            link -> search.stopsIn(link, replay.replica()),
+                            end -> search.lasts(timeline.id(), end))
+                    || search.lasts(timeline.id(), range.end());
+            search.requireUnambiguous(timeline.id(), store, isCovered, catalog.option(timeline));
+            time = Instant.ofEpochMilli(goal.position());
         } else {
-            advance(replay, link -> stopsInTime(link, replay.replica()));
-            requireUnambiguous(window, timeline.id(), store);
-            time = goal instanceof Goal.At at ? at.time() : Points.time(Points.end(range));
+            for (Link link = replay.next(); link != null; link = replay.next()) {
+                replay.replica().apply(link.segment(), link.entries());
+            }
+            time = Points.time(Points.end(range));
         }
         if (Migration.isPartial(store.migration())) {
             throw new ArchiveException(
@@ -174,52 +203,38 @@ public final class Extraction {
                 target.save(new Checkpoint(checkpoint, replay), session.progress()), timeline.id(), time, bump);
     }
 
-    /** No name tells which of two clocks was right, and a guess could be days off. */
-    private void requireUnambiguous(Window window, TimelineId timeline, Store store) throws ArchiveException {
-        Point earlier = window.firstUpTo(timeline, store.appliedIndex());
-        Point later = window.lastAfter(timeline, store.appliedIndex());
-        if (earlier != null || later != null) {
-            throw new ArchiveException(
-                    ExitCode.BACKUP,
-                    goal + " is ambiguous, because a leader's clock was wrong: the log reaches that time by --revision "
-                            + (earlier == null ? store.revision() : earlier.revision())
-                            + " and again around --revision "
-                            + (later == null ? store.revision() : later.revision())
-                            + "; find the revision with archive changes");
-        }
-    }
-
     private interface Stop {
         /** Applies what belongs to the goal, and returns whether that was the last. */
         boolean isIn(Link link) throws DamageException, ArchiveException;
     }
 
-    private void advance(Replay replay, Stop stop) throws DamageException, ArchiveException {
-        try {
-            Link link = replay.next();
-            while (link != null && !stop.isIn(link)) {
+    /** Returns whether it has come to the goal. Damage after a point that suffices is only noted. */
+    @CanIgnoreReturnValue
+    private boolean advance(Replay replay, Stop stop, Predicate<Point> suffices)
+            throws DamageException, ArchiveException {
+        while (true) {
+            Link link;
+            try {
                 link = replay.next();
+            } catch (DamageException e) {
+                if (!suffices.test(replay.reached())) {
+                    throw e;
+                }
+                session.notes().accept(e.text() + "; that is after " + goal);
+                return true;
             }
-        } catch (DamageException e) {
-            if (e.kind() == Kind.CONFLICT || goal.positionOf(replay.reached()) < goal.position()) {
-                throw e;
+            if (link == null) {
+                return suffices.test(replay.reached());
+            } else if (stop.isIn(link)) {
+                return true;
             }
-            session.notes().accept(e.text() + "; that is after " + goal);
         }
-    }
-
-    private boolean stopsInTime(Link link, Replica replica) throws DamageException, ArchiveException {
-        List<Entry> due = link.entries().stream()
-                .takeWhile(entry -> ProposalCodec.wallMillis(entry.data()) <= goal.position())
-                .toList();
-        replica.apply(link.segment(), due);
-        return due.size() < link.entries().size();
     }
 
     private void reach(long revision, Catalog catalog, Timeline timeline, Replay replay)
             throws DamageException, ArchiveException {
         RevisionSearch search = new RevisionSearch(replay.replica(), revision);
-        advance(replay, search::stopsIn);
+        advance(replay, search::stopsIn, end -> end.revision() >= revision);
         long reached = replay.replica().store().revision();
         if (search.skippedTo() > 0) {
             String option = catalog.option(timeline);

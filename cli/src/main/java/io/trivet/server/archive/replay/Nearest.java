@@ -50,19 +50,30 @@ final class Nearest {
     }
 
     /** Adds the points to a message, as options of {@code extract}. */
-    ArchiveException refusal(String problem, @Nullable Throwable cause) {
+    ArchiveException refusal(String problem, @Nullable DamageException cause) {
+        ExitCode code = cause == null ? ExitCode.BACKUP : cause.exitCode();
+        if (code != ExitCode.BACKUP && before.isEmpty() && after.isEmpty()) {
+            return new ArchiveException(code, problem, cause); // with a key or a permission, all may work
+        }
         String points = before.isEmpty() && after.isEmpty()
                 ? "\nno other point can be restored"
                 : "\nthe nearest points that can be restored:"
                         + line("before:", before.stream().max(order))
                         + line("after: ", after.stream().min(order));
-        return new ArchiveException(ExitCode.BACKUP, problem + points, cause);
+        return new ArchiveException(code, problem + points, cause);
     }
 
     private String line(String side, Optional<Candidate> nearest) {
-        return "\n  " + side + " "
-                + nearest.map(one ->
-                                "--at " + Points.text(one.point()).replace(" (", catalog.option(one.timeline()) + " ("))
-                        .orElse("none");
+        return "\n  " + side + " " + nearest.map(this::options).orElse("none");
+    }
+
+    /** No wrong clock makes a revision ambiguous. */
+    private String options(Candidate candidate) {
+        Point point = candidate.point();
+        String time = Points.text(Points.time(point));
+        String timeline = catalog.option(candidate.timeline());
+        return point.isExact()
+                ? "--revision " + point.revision() + timeline + " (" + time + ")"
+                : "--at " + time + timeline;
     }
 }

@@ -1,7 +1,7 @@
 package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.ArchiveException;
-import io.trivet.server.archive.replay.Replay.Link;
+import io.trivet.server.archive.replay.Chain.Link;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;

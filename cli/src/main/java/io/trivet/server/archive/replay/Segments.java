@@ -69,10 +69,14 @@ final class Segments implements AutoCloseable {
         days.stream().filter(day -> day.last() > after && day.after() < last).forEach(this.days::add);
     }
 
-    /** Null after the last. */
-    @Nullable Pending next() throws ArchiveException {
+    /** The index after which the next one begins; the highest number after the last. */
+    long nextAfter() throws ArchiveException {
         readAhead();
-        Pending next = ahead.poll();
+        return ahead.isEmpty() ? Long.MAX_VALUE : ahead.element().name().after();
+    }
+
+    Pending next() throws ArchiveException {
+        Pending next = ahead.remove();
         readAhead();
         return next;
     }
@@ -94,14 +98,11 @@ final class Segments implements AutoCloseable {
         while (!days.isEmpty()
                 && (listed.isEmpty()
                         || days.element().after() <= listed.element().name().after())) {
-            Archive.list(archive.bucket(), days.remove().prefix(), item -> {
-                String text = item.name();
-                long bytes = item.bytes();
-                ObjectName name = ObjectName.parse(text);
-                if (name != null && name.end().index() > after && name.end().index() <= last) {
-                    listed.add(new Listed(name, Math.min(LONGEST_BYTES, bytes * MAX_INFLATION)));
+            Archive.list(archive.bucket(), days.remove().prefix(), ObjectName.listing((name, item) -> {
+                if (name.end().index() > after && name.end().index() <= last) {
+                    listed.add(new Listed(name, Math.min(LONGEST_BYTES, item.bytes() * MAX_INFLATION)));
                 }
-            });
+            }));
         }
         return listed.peek();
     }

@@ -2,6 +2,7 @@ package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.backup.Progress;
+import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
@@ -9,4 +10,5 @@ import java.util.function.Consumer;
  *
  * @param notes receives warnings for the operator, each a sentence
  */
-public record Session(Archive archive, WorkDirectory work, Progress progress, Consumer<String> notes) {}
+public record Session(
+        Archive archive, WorkDirectory work, Progress progress, Consumer<String> notes, InstantSource clock) {}

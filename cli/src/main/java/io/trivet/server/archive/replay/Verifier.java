@@ -2,15 +2,14 @@ package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
-import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.replay.Chain.Link;
 import io.trivet.server.archive.replay.DamageException.Kind;
-import io.trivet.server.archive.replay.Segments.Pending;
 import io.trivet.server.failure.ExitCode;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -22,11 +21,22 @@ import org.jspecify.annotations.Nullable;
  * end. After an unusable object it reads on, and replays again from the next base. One thread, once.
  */
 public final class Verifier {
+    private static final String ADVICE =
+            "\nrestart the archiver to get a new base; delete a timeline that is of no more use, or choose another with --timeline";
+
     private final Session session;
     private final Consumer<String> report;
+
+    /** What is missing, by the index up to which it is needed. */
+    private final NavigableMap<Long, DamageException> missing = new TreeMap<>();
+
+    private ExitCode exitCode = ExitCode.CONFIGURATION;
     private int problems;
     private int locked;
-    private int gaps;
+    private int compared;
+
+    /** Null while no base has led here. */
+    private @Nullable Replica replica;
 
     /** @param report receives each line of the result */
     public Verifier(Session session, Consumer<String> report) {
@@ -36,220 +46,150 @@ public final class Verifier {
 
     /**
      * @param wanted as for {@link Catalog#timelines(String)}
-     * @throws ArchiveException at the end, unless all ranges can be restored, and the end of the newest timeline
+     * @throws ArchiveException at the end, unless all ranges can be restored, and the end of each timeline. No name tells which are in use
      */
     public void run(@Nullable String wanted) throws ArchiveException {
         Catalog catalog = Catalog.read(session.archive().bucket());
+        List<String> failures = new ArrayList<>();
         int ranges = 0;
-        List<Timeline> timelines = catalog.timelines(wanted);
-        for (Timeline timeline : timelines) {
-            report.accept("timeline " + timeline.id()
-                    + (timeline.bases().isEmpty() ? " has no base, so nothing of it can be restored" : ""));
+        int gaps = 0;
+        for (Timeline timeline : catalog.timelines(wanted)) {
+            boolean isOpen = timeline.bases().isEmpty();
+            report.accept(
+                    "timeline " + timeline.id() + (isOpen ? " has no base, so nothing of it can be restored" : ""));
             for (Range range : timeline.ranges()) {
-                try (Walk walk = new Walk(timeline.id(), range)) {
-                    walk.run(catalog);
-                }
+                verify(catalog, range);
                 ranges++;
                 Gap gap = Gap.after(range, timeline);
                 if (gap != null) {
                     gaps++;
+                    isOpen = gap.isOpen();
                     report.accept("  gap: " + gap);
                 }
             }
+            if (isOpen) {
+                exitCode = ExitCode.BACKUP;
+                failures.add("the end of " + timeline.id() + " cannot be restored");
+            }
         }
-        Timeline newest = timelines.get(timelines.size() - 1);
         if (problems > 0) {
-            throw new ArchiveException(
-                    ExitCode.BACKUP,
-                    "the archive has " + count(problems, "problem") + (locked > 0 ? ", and " + lockedText() : ""));
-        } else if (locked > 0) {
-            throw new ArchiveException(ExitCode.CONFIGURATION, lockedText());
-        } else if (newest.ranges().stream().allMatch(range -> Gap.after(range, newest) != null)) {
-            throw new ArchiveException(
-                    ExitCode.BACKUP,
-                    "the end of " + newest.id()
-                            + " cannot be restored until there is a new base; check that archive run works");
+            failures.add("the archive has " + count(problems, "problem"));
+        }
+        String advice = failures.isEmpty() ? "" : ADVICE;
+        if (locked > 0) {
+            failures.add("no --identity has the key for " + count(locked, "object"));
+        }
+        if (!failures.isEmpty()) {
+            throw new ArchiveException(exitCode, String.join(", and ", failures) + advice);
         }
         report.accept("verified " + count(ranges, "range") + ", with " + count(gaps, "gap"));
-    }
-
-    private String lockedText() {
-        return "no --identity has the key for " + count(locked, "object");
     }
 
     private static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Through one range. */
-    private final class Walk implements AutoCloseable {
-        private final TimelineId timeline;
-        private final Range range;
-        private final Deque<ObjectName> bases;
-        private final Chain chain = new Chain();
-
-        /** What is missing, by the index up to which it has entries. */
-        private final NavigableMap<Long, DamageException> missing = new TreeMap<>();
-
-        /** Null while no base has led here. */
-        private @Nullable Replica replica;
-
-        /** Up to which index the listed segments reach. */
-        private long listed;
-
-        private long segments;
-        private int compared;
-
-        Walk(TimelineId timeline, Range range) {
-            this.timeline = timeline;
-            this.range = range;
-            this.bases = new ArrayDeque<>(range.bases());
-            this.listed = range.start().index();
-        }
-
-        void run(Catalog catalog) throws ArchiveException {
-            int before = problems + locked;
-            try (Segments all = new Segments(
-                    session.archive(),
-                    catalog.days(timeline),
-                    listed,
-                    range.end().index())) {
-                for (Pending next = all.next(); next != null; next = all.next()) {
-                    requireListed(next.name().after());
-                    listed = Math.max(listed, next.name().end().index());
-                    segments++;
-                    read(next);
-                }
+    private void verify(Catalog catalog, Range range) throws ArchiveException {
+        int before = problems + locked;
+        ObjectName first = range.bases().get(0);
+        compared = 0;
+        try (Chain chain = new Chain(
+                session.archive(),
+                catalog,
+                first,
+                range.end().index(),
+                (name, damage) -> found(name.end().index(), damage))) {
+            for (ObjectName base : range.bases()) {
+                replay(chain, base.end());
+                open(base);
             }
-            requireListed(range.end().index());
-            openBasesUpTo(Long.MAX_VALUE);
-            reportMissing();
+            replay(chain, range.end());
+            reportMissing(first.timeline());
             report.accept("  " + (problems + locked == before ? "intact: " : "NOT intact: ") + Points.text(range) + ", "
-                    + count(range.bases().size(), "base") + ", " + count(segments, "segment") + ", "
+                    + count(range.bases().size(), "base") + ", " + count(chain.count(), "segment") + ", "
                     + count(compared, "digest") + " compared");
+        } finally {
+            discard();
         }
+    }
 
-        private void requireListed(long index) {
-            if (index > listed) {
-                missing.put(index, Chain.missing(timeline, listed, index));
-            }
-        }
-
-        private void read(Pending pending) throws ArchiveException {
-            ObjectName name = pending.name();
-            openBasesUpTo(name.after());
+    /** Without a replica it only reads. */
+    private void replay(Chain chain, Point end) throws ArchiveException {
+        while (true) {
             try {
-                Segment segment = pending.await();
-                chain.add(name, segment);
-                while (!bases.isEmpty() && bases.element().after() <= name.end().index()) {
-                    replay(name, segment, bases.element().after());
-                    open(bases.remove());
-                }
-                replay(name, segment, name.end().index());
-            } catch (DamageException e) {
-                found(name, e);
-            }
-        }
-
-        /** Applies a segment's entries up to an index, if the replica has come as far as the segment. */
-        private void replay(ObjectName name, Segment segment, long last) throws ArchiveException {
-            Replica current = replica;
-            if (current == null
-                    || current.stamp().index() < name.after()
-                    || current.stamp().index() >= last) {
-                return;
-            }
-            try {
-                current.apply(name, Chain.between(Chain.after(current.stamp(), name, segment), 0, last));
-                if (current.stamp().index() != last) {
-                    throw new DamageException(
-                            Kind.CONFLICT, name + " lacks entry " + last + ", with which a base ends");
+                Link link = chain.next(end.index());
+                if (link == null) {
+                    return;
+                } else if (replica != null) {
+                    replica.apply(link.segment(), link.entries());
                 }
             } catch (DamageException e) {
-                found(name, e);
-                if (e.kind() == Kind.CONFLICT) {
-                    close();
+                if (!(e.getCause() instanceof DamageException)) { // the chain reports those when it passes them
+                    found(end.index(), e);
                 }
+                discard();
+                chain.skipTo(end.stamp());
             }
         }
+    }
 
-        private void openBasesUpTo(long index) throws ArchiveException {
-            while (!bases.isEmpty() && bases.element().after() <= index) {
-                open(bases.remove());
-            }
-        }
-
-        /** The replay goes on from this base, unless it is unusable. */
-        private void open(ObjectName base) throws ArchiveException {
-            Replica opened = null;
-            try {
-                opened = Replica.open(session.archive(), base, session.work(), session.progress());
+    /** The replay goes on from this base, unless it is unusable. */
+    private void open(ObjectName base) throws ArchiveException {
+        try {
+            Replica opened = Replica.open(session.archive(), base, session.work(), session.progress());
+            try (Replica replayed = replica) {
+                replica = opened;
                 opened.audit(session.progress());
-                Replica replayed = replica;
-                if (replayed != null && replayed.stamp().index() == base.after()) {
+                if (replayed != null) {
                     compared++;
                     if (!replayed.digest(session.progress()).equals(opened.digest(session.progress()))) {
-                        found(
-                                base,
-                                new DamageException(
-                                        Kind.CONFLICT, base + " differs from the replay of the log up to it"));
+                        throw new DamageException(Kind.CONFLICT, base + " differs from the replay of the log up to it");
                     }
                 }
-                replica = opened;
-                opened = replayed;
-            } catch (DamageException e) {
-                found(base, e);
-            } finally {
-                if (opened != null) {
-                    opened.close();
-                }
             }
+        } catch (DamageException e) {
+            found(base.after() + 1, e); // it is needed until a later one is the oldest
         }
+    }
 
-        private void found(ObjectName name, DamageException damage) {
-            if (damage.kind() == Kind.MISSING) {
-                // A base is needed until a later one is the oldest.
-                missing.put(name.end().index() + (name.isBase() ? 1 : 0), damage);
-            } else if (damage.kind() != Kind.LOCKED) {
-                problem(damage);
-            } else if (locked++ == 0) {
-                report.accept("  " + damage.text());
-            }
+    private void discard() {
+        if (replica != null) {
+            replica.close();
         }
+        replica = null;
+    }
 
-        private void problem(DamageException damage) {
-            problems++;
+    private void found(long index, DamageException damage) {
+        if (damage.kind() == Kind.MISSING) {
+            missing.put(index, damage);
+        } else if (damage.kind() != Kind.LOCKED) {
+            problem(damage);
+        } else if (locked++ == 0) {
             report.accept("  " + damage.text());
         }
+    }
 
-        /** What lies before the base that is the oldest now, retention has deleted meanwhile. */
-        private void reportMissing() throws ArchiveException {
-            if (missing.isEmpty()) {
-                return;
-            }
-            Timeline now = new Timeline(timeline);
-            Archive.list(session.archive().bucket(), timeline.prefix() + "base/", item -> {
-                String text = item.name();
-                long bytes = item.bytes();
-                ObjectName base = ObjectName.parse(text);
-                if (base != null) {
-                    now.add(base, bytes);
-                }
-            });
-            long oldest = now.bases().isEmpty() ? 0 : now.bases().get(0).after();
-            if (missing.firstKey() <= oldest) {
-                report.accept(
-                        "  what is before " + Points.text(now.bases().get(0).end()) + " has expired meanwhile");
-            }
-            missing.tailMap(oldest, false).values().forEach(this::problem);
-        }
+    private void problem(DamageException damage) {
+        problems++;
+        exitCode = exitCode == ExitCode.BACKUP ? exitCode : damage.exitCode();
+        report.accept("  " + damage.text());
+    }
 
-        @Override
-        public void close() {
-            if (replica != null) {
-                replica.close();
-                replica = null;
-            }
+    /** What lies before the base that is the oldest now, retention has deleted meanwhile. */
+    private void reportMissing(TimelineId timeline) throws ArchiveException {
+        if (missing.isEmpty()) {
+            return;
         }
+        Timeline now = new Timeline(timeline);
+        Archive.list(
+                session.archive().bucket(),
+                timeline.prefix() + "base/",
+                ObjectName.listing((base, item) -> now.add(base, 0)));
+        long oldest = now.bases().isEmpty() ? 0 : now.bases().get(0).after();
+        if (missing.firstKey() <= oldest) {
+            report.accept("  what is before " + Points.text(now.bases().get(0).end()) + " has expired meanwhile");
+        }
+        missing.tailMap(oldest, false).values().forEach(this::problem);
+        missing.clear();
     }
 }

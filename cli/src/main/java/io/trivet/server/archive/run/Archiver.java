@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,29 +23,36 @@ public final class Archiver {
     private final Loop uploading;
     private final List<Loop> others;
     private final CompletableFuture<Void> crash = new CompletableFuture<>();
-    private @Nullable Session announced;
+    private boolean wasComplete;
 
     public Archiver(List<Member> members, Bucket bucket, WorkDirectory work, Policy policy) {
-        Clocks clocks = Clocks.SYSTEM;
+        this(members, bucket, work, policy, Clocks.SYSTEM);
+    }
+
+    Archiver(List<Member> members, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
         this.members = members;
         this.spool = new Spool(bucket);
         this.follower = new Follower(members, bucket, spool, work, policy, clocks);
         Bases bases = new Bases(members, follower, bucket, work, policy, clocks);
+        Inspector inspector = new Inspector(follower::session, bucket, clocks);
         Retention retention = new Retention(follower::session, bucket, policy, clocks);
-        this.following = new Loop("follow the log", follower::step, Duration.ofSeconds(1), crash);
-        this.uploading = new Loop("upload the log", spool::step, Duration.ofSeconds(4), crash);
+        this.following = new Loop("follow the log", follower::step, Duration.ofSeconds(1), clocks, crash);
+        this.uploading = new Loop("upload the log", spool::step, Duration.ofSeconds(4), clocks, crash);
         this.others = List.of(
-                new Loop("store a base", bases::step, Duration.ofSeconds(8), crash),
-                new Loop("list the archive", retention::step, Duration.ofMinutes(10), crash),
-                new Loop("report", this::report, REPORT_EVERY, crash));
+                new Loop("store a base", bases::step, Duration.ofMinutes(4), clocks, crash),
+                new Loop("check the archive", inspector::step, Duration.ofSeconds(30), clocks, crash),
+                new Loop("list the archive", retention::step, Duration.ofMinutes(10), clocks, crash),
+                new Loop("report", this::report, REPORT_EVERY, clocks, crash));
     }
 
     /** Returns what fails if the archiver meets a fault of its own. Faults of nodes, disks and the bucket are waited out. */
     public CompletableFuture<Void> start() {
-        following.start();
-        uploading.start();
-        others.forEach(Loop::start);
+        loops().forEach(Loop::start);
         return crash;
+    }
+
+    List<Loop> loops() {
+        return Stream.concat(Stream.of(following, uploading), others.stream()).toList();
     }
 
     private Duration report() {
@@ -56,10 +63,10 @@ public final class Archiver {
         }
         Duration age = session != null && session.id().incarnation().equals(incarnation) ? session.age() : null;
         members.forEach(member -> member.report(incarnation, age));
-        if (age != null && session != announced) {
-            announced = session;
+        if (age != null && !wasComplete) {
             LOG.info("the archive is complete, and follows the cluster");
         }
+        wasComplete = age != null;
         return REPORT_EVERY;
     }
 

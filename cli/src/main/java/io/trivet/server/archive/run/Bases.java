@@ -5,6 +5,7 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.archive.bucket.FreeSpace;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
@@ -32,22 +33,12 @@ final class Bases {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration IDLE = Duration.ofMillis(250);
 
-    /** After a failure, nodes rest so many times as long as they have worked in vain. */
-    private static final int REST = 4;
-
-    /** They rest at least a time that doubles with each round of useless downloads, from the first to the longest. */
-    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
-
-    private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
-
     /**
      * An encrypted base.
      *
      * @param savedAt when it had come from the node
      */
     private record Ready(Session session, ObjectName name, Path file, long savedAt) {}
-
-    private record Failure(Session session, IOException cause, Duration backoff, long restUntil) {}
 
     private final List<Member> members;
     private final Follower follower;
@@ -56,10 +47,6 @@ final class Bases {
     private final Policy policy;
     private final Clocks clocks;
     private @Nullable Ready ready;
-    private @Nullable Failure failure;
-
-    /** Whether a node has made a backup for this attempt. The client's threads set it. */
-    private volatile boolean hasDownloaded;
 
     Bases(List<Member> members, Follower follower, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
         this.members = members;
@@ -72,15 +59,23 @@ final class Bases {
 
     Duration step() throws IOException {
         Session session = follower.session();
-        if (ready == null && session != null && session.needsBase(policy.baseEvery())) {
-            ready = prepare(session);
+        if (session == null) {
+            return IDLE;
         }
-        if (ready != null && upload(ready)) {
-            Path file = ready.file();
-            ready = null;
-            Files.deleteIfExists(file);
+        try {
+            if (ready == null && session.isCurrent() && session.needsBase(policy.baseEvery())) {
+                ready = fromAnyMember(session);
+            }
+            if (ready != null && upload(ready)) {
+                Path file = ready.file();
+                ready = null;
+                Files.deleteIfExists(file);
+            }
+            return IDLE;
+        } catch (IOException e) {
+            session.baseFailed();
+            throw e;
         }
-        return IDLE;
     }
 
     /**
@@ -89,42 +84,32 @@ final class Bases {
      */
     private boolean upload(Ready base) throws IOException {
         Session session = base.session();
+        Point end = base.name().end();
         if (Files.notExists(base.file())) {
             return true;
-        } else if (!session.hasStored(base.name().after()) || !session.isConfirmedSince(base.savedAt())) {
+        } else if (session.history().contradicts(end.stamp())) {
+            ready = null;
+            Files.delete(base.file());
+            throw new IOException("the backup ends with an entry that is not in the log, at index " + end.index());
+        } else if (!session.hasStored(end.index()) || !session.history().isConfirmedSince(base.savedAt())) {
             return session != follower.session();
         }
-        long bytes = Files.size(base.file());
-        bucket.put(base.name().toString(), base.file());
-        session.uploaded(base.name(), bytes);
-        LOG.info(
-                "stored a base of {} at revision {}",
-                Sizes.format(bytes),
-                base.name().end().revision());
+        Upload upload = Upload.put(bucket, base.name(), base.file());
+        LOG.info("stored a base of {} at revision {}", Sizes.format(upload.bytes()), end.revision());
+        session.uploaded(new Session.Base(upload, base.savedAt(), mayRead(base.name())));
         return true;
     }
 
-    private Ready prepare(Session session) throws IOException {
-        long begun = clocks.nanoTime();
-        Failure last = failure != null && failure.session() == session ? failure : null;
-        if (last != null && begun - last.restUntil() < 0) {
-            throw last.cause();
-        }
-        failure = null;
-        hasDownloaded = false;
+    private boolean mayRead(ObjectName name) throws IOException {
         try {
-            return fromAnyMember(session);
-        } catch (IOException e) {
-            Duration backoff = hasDownloaded ? longer(last == null ? Duration.ZERO : last.backoff()) : Duration.ZERO;
-            long rest = Math.max(backoff.toNanos(), REST * clocks.since(begun).toNanos());
-            failure = new Failure(session, e, backoff, clocks.nanoTime() + rest);
-            throw e;
+            bucket.probe(name.toString());
+        } catch (BucketException e) {
+            if (e.kind() == BucketException.Kind.REFUSED) {
+                LOG.warn("the archiver checks only the names and sizes of its objects: {}", e.getMessage());
+                return false;
+            }
         }
-    }
-
-    private static Duration longer(Duration backoff) {
-        Duration doubled = backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2);
-        return doubled.compareTo(LONGEST_BACKOFF) < 0 ? doubled : LONGEST_BACKOFF;
+        return true;
     }
 
     private Ready fromAnyMember(Session session) throws IOException {
@@ -212,7 +197,7 @@ final class Bases {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            hasDownloaded = true;
+
             written += length;
             if (written > allowed) {
                 allowed = written + STEP_BYTES;

@@ -1,7 +1,6 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.client.admin.LogPage;
-import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
@@ -80,7 +79,7 @@ final class Follower {
             return poll;
         }
         Map<Member, String> failures = new LinkedHashMap<>();
-        if (log != null) {
+        if (log != null && !log.session().history().isForked()) {
             for (int i = 0; i < members.size(); i++, next()) {
                 try {
                     LogPage page = follow(log, members.get(current));
@@ -101,7 +100,7 @@ final class Follower {
         }
         for (int i = 0; i < members.size(); i++, next()) {
             try {
-                begin(members.get(current).log(OptionalLong.empty(), false));
+                begin(members.get(current));
                 return Duration.ZERO;
             } catch (MemberException e) {
                 failures.put(members.get(current), String.valueOf(e.getMessage()));
@@ -134,13 +133,13 @@ final class Follower {
             throw e;
         }
         if (!continues(log, page)) {
-            return broken(isOf(log.session().id(), page));
+            return broken(isOf(log.session().id(), page) && page.previous() != null);
         }
         brokenSince = null;
         isRolledBack = false;
         // One clock that runs ahead must not promise the future.
         log.add(page, page.hasMore() ? null : (now.isBefore(page.time()) ? now : page.time()));
-        log.session().confirmed(asked);
+        log.session().history().confirmed(asked, page.hasMore());
         if (!page.hasMore()) {
             log.session().caughtUp(log.position().index(), asked);
         }
@@ -162,8 +161,12 @@ final class Follower {
     }
 
     private static boolean continues(LogWriter log, LogPage page) {
-        return isOf(log.session().id(), page)
-                && (page.previous() == null || previous(page).equals(log.position()));
+        return isOf(log.session().id(), page) && follows(page, log.position());
+    }
+
+    /** A page that does not name the entry before it proves nothing: the cluster may have been rolled back. */
+    static boolean follows(LogPage page, Stamp stamp) {
+        return page.previous() != null && previous(page).equals(stamp);
     }
 
     static boolean isOf(TimelineId timeline, LogPage page) {
@@ -171,7 +174,7 @@ final class Follower {
                 && timeline.incarnation().equals(page.incarnation());
     }
 
-    private static Stamp previous(LogPage page) {
+    static Stamp previous(LogPage page) {
         LogPage.Previous previous = Objects.requireNonNull(page.previous());
         return new Stamp(previous.index(), previous.term(), previous.wallMillis());
     }
@@ -182,42 +185,43 @@ final class Follower {
         return null;
     }
 
-    /** @param head begins at the cluster's last entry */
-    private void begin(LogPage head) throws IOException {
+    private void begin(Member member) throws IOException, MemberException {
+        LogPage head = member.log(OptionalLong.empty(), false);
         incarnation = head.incarnation();
         LogWriter old = writer;
         if (old != null) {
             old.finish();
         }
         if (old == null || !isOf(old.session().id(), head)) {
-            writer = resume(new TimelineId(head.cluster(), head.incarnation(), 1), head);
-        } else if (isRolledBack) {
-            TimelineId lost = old.session().id();
-            writer = resume(lost.next(), head);
-            LOG.warn("the cluster lacks writes that are archived in {}; were its nodes rolled back?", lost);
+            resume(Resumption.find(bucket, policy, member, head, null));
+        } else if (isRolledBack || old.session().history().isForked()) {
+            resume(Resumption.find(bucket, policy, member, head, old.session()));
+            LOG.warn(
+                    "the cluster lacks writes that are archived in {}; were its nodes rolled back, or does a copy of them archive there?",
+                    old.session().id());
         } else {
-            old.session().skipTo(previous(head).index());
             writer = new LogWriter(old.session(), previous(head), spool, work, policy, clocks);
             LOG.warn(
-                    "no member has the log after index {} any more, so the archive has a gap until the next base",
+                    "no member has the log from index {} any more, so the archive has a gap until the next base",
                     old.position().index());
         }
         brokenSince = null;
         isRolledBack = false;
     }
 
-    private LogWriter resume(TimelineId least, LogPage head) throws IOException {
-        Resumption found = Resumption.find(bucket, least, policy);
-        Point end = found.end();
-        Stamp position = end == null ? previous(head) : end.stamp();
+    private void resume(Resumption found) {
+        Stamp end = found.end();
         LOG.info(
                 "{} the timeline {} in {}, after index {}",
                 end == null ? "beginning" : "resuming",
-                found.timeline().id(),
+                found.timeline(),
                 bucket,
-                position.index());
-        Session session = new Session(found.timeline(), position.index(), clocks);
-        return new LogWriter(session, position, spool, work, policy, clocks);
+                found.position().index());
+        Session session = new Session(found.timeline(), clocks);
+        writer = new LogWriter(session, found.position(), spool, work, policy, clocks);
+        if (end != null) {
+            session.history().listed(end, clocks.nanoTime());
+        }
     }
 
     /** Takes the last page, and hands all to the spool. No step may be running. */

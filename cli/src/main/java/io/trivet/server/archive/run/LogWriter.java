@@ -38,6 +38,8 @@ final class LogWriter {
         this.policy = policy;
         this.clocks = clocks;
         this.finishedAt = clocks.nanoTime() - policy.interval().toNanos();
+        session.history().skipTo(position);
+        session.skipTo(position.index());
     }
 
     Session session() {
@@ -62,7 +64,11 @@ final class LogWriter {
         List<Entry> entries = page.entries().stream()
                 .map(entry -> new Entry(entry.index(), entry.term(), entry.writes()))
                 .toList();
-        Stamp last = entries.isEmpty() ? position : stamp(entries.get(entries.size() - 1));
+        Stamp last = position;
+        for (Entry entry : entries) {
+            last = stamp(entry);
+            session.history().add(last);
+        }
         Instant proposed = Instant.ofEpochMilli(last.wallMillis());
         Instant time = completeUntil != null && completeUntil.isAfter(proposed) ? completeUntil : proposed;
         Point end = new Point(last, page.revision(), page.isExact(), time);

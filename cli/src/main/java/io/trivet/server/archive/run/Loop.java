@@ -4,6 +4,8 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,9 @@ final class Loop {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
+
+    /** A failed step may have loaded the nodes. They rest so many times as long. */
+    private static final int REST = 4;
 
     /** Some work, which may be repeated after it has failed. */
     @FunctionalInterface
@@ -28,12 +33,19 @@ final class Loop {
     private final Duration longestBackoff;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final Thread thread;
+    private final Clocks clocks;
+
+    /** Zero after a step that has worked. */
+    private Duration backoff = Duration.ZERO;
+
+    private long warnedAt;
 
     /**
      * @param task continues "cannot …"
      * @param crash receives a failure that no step expects, which ends the loop
      */
-    Loop(String task, Step step, Duration longestBackoff, CompletableFuture<?> crash) {
+    Loop(String task, Step step, Duration longestBackoff, Clocks clocks, CompletableFuture<?> crash) {
+        this.clocks = clocks;
         this.task = task;
         this.step = step;
         this.longestBackoff = longestBackoff;
@@ -55,23 +67,31 @@ final class Loop {
 
     private void run() {
         Duration pause = Duration.ZERO;
-        int failures = 0;
-        long warned = 0;
         while (!isStoppedWithin(pause)) {
-            try {
-                pause = step.run();
-                if (failures > 0) {
-                    LOG.info("can {} again", task);
-                }
-                failures = 0;
-            } catch (IOException e) {
-                if (stop.getCount() > 0 && (failures == 0 || Clocks.SYSTEM.hasPassed(WARN_EVERY, warned))) {
-                    LOG.warn("cannot {}, and will try again: {}", task, reason(e));
-                    warned = System.nanoTime();
-                }
-                Duration doubled = failures++ == 0 ? FIRST_BACKOFF : pause.multipliedBy(2);
-                pause = doubled.compareTo(longestBackoff) < 0 ? doubled : longestBackoff;
+            pause = turn();
+        }
+    }
+
+    /** Takes one step, and returns the pause before the next. */
+    Duration turn() {
+        long begun = clocks.nanoTime();
+        try {
+            Duration pause = step.run();
+            if (!backoff.isZero()) {
+                LOG.info("can {} again", task);
             }
+            backoff = Duration.ZERO;
+            return pause;
+        } catch (IOException e) {
+            if (stop.getCount() > 0 && (backoff.isZero() || clocks.hasPassed(WARN_EVERY, warnedAt))) {
+                LOG.warn("cannot {}, and will try again: {}", task, reason(e));
+                warnedAt = clocks.nanoTime();
+            }
+            Duration doubled = backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2);
+            Duration wanted =
+                    Collections.max(List.of(doubled, clocks.since(begun).multipliedBy(REST)));
+            backoff = Collections.min(List.of(wanted, longestBackoff));
+            return backoff;
         }
     }
 

@@ -20,7 +20,7 @@ public interface Member {
     /**
      * Says up to when the archive is complete. Neither blocks nor fails.
      *
-     * @param age null if it has never been complete
+     * @param age null if it is not known to be restorable
      */
     void report(String incarnation, @Nullable Duration age);
 }

@@ -54,7 +54,8 @@ public final class NodeMember implements Member {
             throw switch (e.status()) {
                 case 404 ->
                     new MemberException(Kind.OTHER, node + " does not serve its log; upgrade it to 0.7.0 or later", e);
-                case 401, 403 -> new MemberException(Kind.OTHER, sentence + "; the token needs operate", e);
+                case 401, 403 ->
+                    new MemberException(Kind.OTHER, sentence + "; the token needs the permission backup or operate", e);
                 case 410 -> new MemberException(Kind.COMPACTED, sentence, e);
                 case 503, 504 -> new MemberException(Kind.NO_QUORUM, sentence, e);
                 default -> new MemberException(Kind.OTHER, sentence, e);

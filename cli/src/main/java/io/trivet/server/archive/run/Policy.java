@@ -28,8 +28,8 @@ public record Policy(
         return ObjectName.ofSegment(timeline, after, end, !recipients.isEmpty()).marked(recipients.fingerprint());
     }
 
-    /** Whether an object is for these recipients. Others do not make the archive complete, because their keys may be lost. */
+    /** Whether an object is for these recipients.  */
     boolean owns(ObjectName name) {
-        return name.random().startsWith(recipients.fingerprint());
+        return name.fingerprint().equals(recipients.fingerprint());
     }
 }

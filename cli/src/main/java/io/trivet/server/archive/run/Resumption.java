@@ -1,58 +1,86 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.client.admin.LogPage;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
-import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Where an archiver goes on: at the end of the newest timeline of an incarnation. One thread. */
-final class Resumption {
-    private final Policy policy;
-    private Timeline timeline;
-    private @Nullable Point end;
+/**
+ * The timeline in which an archiver goes on, and the entry after which it does.
+ *
+ * @param end of the furthest object, whatever its recipients; null in a new timeline
+ */
+record Resumption(
+        TimelineId timeline, Stamp position, @Nullable Stamp end) {
+    /** A cluster and its copy leave a timeline at the same time, and must not meet in the next. */
+    private static final int FORK_NUMBERS = 50;
 
-    private Resumption(TimelineId least, Policy policy) {
-        this.policy = policy;
-        this.timeline = new Timeline(least);
-    }
-
-    /** @param least the timeline to begin, unless it or a later one of its incarnation exists */
-    static Resumption find(Bucket bucket, TimelineId least, Policy policy) throws IOException {
-        Resumption found = new Resumption(least, policy);
-        bucket.list(TimelineId.prefix(least.cluster()), item -> {
-            String text = item.name();
-            long bytes = item.bytes();
-            ObjectName name = ObjectName.parse(text);
-            if (name != null && name.timeline().incarnation().equals(least.incarnation())) {
-                found.add(name, bytes);
+    /**
+     * Prefers a timeline whose end the cluster has. Otherwise a new archiver tries the one that was written last.
+     *
+     * @param head begins at the cluster's last entry
+     * @param left has entries that the cluster lacks; null if there was no session in this incarnation
+     */
+    static Resumption find(Bucket bucket, Policy policy, Member member, LogPage head, @Nullable Session left)
+            throws IOException, MemberException {
+        NavigableMap<Integer, Point> ends = new TreeMap<>();
+        Map<Integer, Point> ownEnds = new HashMap<>();
+        Map<Integer, Instant> written = new HashMap<>();
+        int least = left == null ? 1 : left.id().number() + 1;
+        bucket.list(TimelineId.prefix(head.cluster()), ObjectName.listing((name, item) -> {
+            int number = name.timeline().number();
+            if (Follower.isOf(name.timeline(), head) && number >= least) {
+                ends.merge(number, name.end(), Point::max);
+                written.merge(number, item.modified(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+                if (policy.owns(name)) {
+                    ownEnds.merge(number, name.end(), Point::max);
+                }
             }
-        });
-        return found;
-    }
-
-    private void add(ObjectName name, long bytes) {
-        if (name.timeline().number() > timeline.id().number()) {
-            timeline = new Timeline(name.timeline());
-            end = null;
+        }));
+        Stamp last = Follower.previous(head);
+        int number = ends.isEmpty() ? least : ends.lastKey() + 1;
+        if (left == null && !ends.isEmpty()) {
+            number = Collections.max(
+                    ends.descendingKeySet(), Comparator.comparing(one -> written.getOrDefault(one, Instant.MIN)));
+        } else if (left != null && left.history().isForked()) {
+            number += new SplittableRandom(last.wallMillis() + number).nextInt(FORK_NUMBERS);
         }
-        if (name.timeline().equals(timeline.id())) {
-            end = end == null ? name.end() : end.max(name.end());
-            if (policy.owns(name)) {
-                timeline.add(name, bytes);
+        for (Map.Entry<Integer, Point> end : ends.descendingMap().entrySet()) {
+            if (has(member, end.getValue().stamp())) {
+                number = end.getKey();
+                break;
             }
         }
+        TimelineId timeline = new TimelineId(head.cluster(), head.incarnation(), number);
+        Point end = ends.get(number);
+        return end == null
+                ? new Resumption(timeline, last, null)
+                : new Resumption(timeline, ownEnds.getOrDefault(number, end).stamp(), end.stamp());
     }
 
-    /** With only the objects that the policy {@linkplain Policy#owns owns}. */
-    Timeline timeline() {
-        return timeline;
-    }
-
-    /** Of the furthest object, whatever its recipients; null in a new timeline. */
-    @Nullable Point end() {
-        return end;
+    private static boolean has(Member member, Stamp stamp) throws MemberException {
+        try {
+            LogPage page = member.log(OptionalLong.of(stamp.index()), false);
+            return Follower.follows(page, stamp);
+        } catch (MemberException e) {
+            if (e.kind() == MemberException.Kind.COMPACTED) {
+                return false;
+            }
+            throw e;
+        }
     }
 }

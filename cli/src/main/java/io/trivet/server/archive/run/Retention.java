@@ -1,29 +1,36 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.server.archive.ObjectName;
-import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ObjLongConsumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the current timeline each hour, and deletes what has expired in it, oldest first. It never touches another timeline. It keeps the
- * newest base before the window, everything after that, and always two bases. One thread.
+ * Lists the current timeline each hour, and deletes what has expired in it, oldest first. Of the objects for its own recipients, it keeps
+ * the newest base before the window, everything after that, and always two bases. Those for other recipients expire together, once they
+ * end before that base. One thread.
  */
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final int LEAST_BASES = 2;
+
+    /** A base has two times, by its name and by the bucket. Either may be wrong. */
+    private record Base(ObjectName name, Instant earlier, Instant later) {}
 
     private final Supplier<@Nullable Session> current;
     private final Bucket bucket;
@@ -42,99 +49,80 @@ final class Retention {
         if (session == null) {
             return IDLE;
         }
-        Timeline listed = null;
-        session.beginListing();
-        try {
-            listed = new Pass(session).run();
-        } finally {
-            session.endListing(listed);
+        String prefix = session.id().prefix();
+        List<Base> bases = new ArrayList<>();
+        Map<String, Long> ends = new HashMap<>();
+        bucket.list(prefix, ObjectName.listing((name, item) -> {
+            session.history().listed(name.end().stamp(), clocks.nanoTime());
+            ends.merge(name.fingerprint(), name.end().index(), Math::max);
+            if (name.isBase() && policy.owns(name)) {
+                List<Instant> times = List.of(name.end().time(), item.modified());
+                bases.add(new Base(name, Collections.min(times), Collections.max(times)));
+            }
+        }));
+        bases.sort(Comparator.comparingLong(base -> base.name().after()));
+        int oldest = session.history().isForked() ? -1 : oldestKept(bases);
+        if (oldest >= 0) {
+            long index = bases.get(oldest).name().after();
+            List<ObjectName> expired =
+                    bases.subList(0, oldest).stream().map(Base::name).toList();
+            ends.values().removeIf(end -> end >= index);
+            delete(
+                    prefix,
+                    name -> ends.containsKey(name.fingerprint())
+                            || (name.isBase()
+                                    ? expired.contains(name)
+                                    : policy.owns(name) && name.end().index() <= index));
         }
-        return policy.baseEvery().compareTo(HOUR) < 0 ? policy.baseEvery() : HOUR;
+        try {
+            bucket.deleteAbandoned(prefix);
+        } catch (IOException e) {
+            LOG.warn("cannot delete interrupted uploads: {}", Loop.reason(e));
+        }
+        return Collections.min(List.of(policy.baseEvery(), HOUR));
     }
 
-    private final class Pass {
-        private final Timeline kept;
-        private final Instant windowStart;
-        private int deleted;
-
-        /** Nothing is deleted after a failure, so that no hole opens. A write-once bucket refuses each time. */
-        private @Nullable IOException refusal;
-
-        /** The window ends with the timeline, so that a jump of this machine's clock expires nothing. */
-        Pass(Session session) {
-            Instant end = session.end();
-            Duration keep = policy.keep();
-            Instant now = clocks.now();
-            this.kept = new Timeline(session.id());
-            this.windowStart = keep == null || end == null ? Instant.MIN : (end.isBefore(now) ? end : now).minus(keep);
+    /**
+     * The place of a base that is before the window by both its times; -1 if there is none. The window ends with the newest base, but not
+     * long after the one before. So no jump of the clocks expires the archive at once.
+     */
+    private int oldestKept(List<Base> bases) {
+        Duration keep = policy.keep();
+        int last = bases.size() - LEAST_BASES;
+        if (keep == null || last < 0) {
+            return -1;
         }
-
-        Timeline run() throws IOException {
-            String prefix = kept.id().prefix();
-            Map<ObjectName, Long> sizes = new LinkedHashMap<>();
-            Timeline all = new Timeline(kept.id());
-            list(prefix + "base/", (name, bytes) -> {
-                sizes.put(name, bytes);
-                all.add(name, bytes);
-            });
-            List<ObjectName> bases = all.bases();
-            int before = (int) bases.stream().takeWhile(this::isBeforeWindow).count();
-            int expired = Math.max(0, Math.min(before - 1, bases.size() - LEAST_BASES));
-            for (int i = 0; i < bases.size(); i++) {
-                keepUnless(i < expired, bases.get(i), sizes.getOrDefault(bases.get(i), 0L));
+        Instant now = clocks.now();
+        Instant expected = bases.get(last).earlier().plus(policy.baseEvery().multipliedBy(2));
+        Instant start = Collections.min(List.of(now, bases.get(last + 1).earlier(), expected))
+                .minus(keep);
+        int oldest = -1;
+        for (int i = 0; i <= last; i++) {
+            Base base = bases.get(i);
+            if (!base.later().isAfter(start)) {
+                oldest = i;
+            } else if (base.earlier().isAfter(start) && !base.earlier().isAfter(now)) {
+                break;
             }
-            long oldest = bases.isEmpty() ? -1 : bases.get(expired).after();
-            list(
-                    prefix + "log/",
-                    (name, bytes) -> keepUnless(name.end().index() <= oldest && isBeforeWindow(name), name, bytes));
-            finish(prefix);
-            return kept;
         }
+        return oldest;
+    }
 
-        private void list(String prefix, ObjLongConsumer<ObjectName> listing) throws IOException {
-            bucket.list(prefix, item -> {
-                String text = item.name();
-                long bytes = item.bytes();
-                ObjectName name = ObjectName.parse(text);
-                if (name != null) {
-                    listing.accept(name, bytes);
+    /** Nothing is deleted after a failure, so that no hole opens. A write-once bucket refuses each time. */
+    private void delete(String prefix, Predicate<ObjectName> hasExpired) {
+        AtomicInteger deleted = new AtomicInteger();
+        try {
+            bucket.list(prefix, ObjectName.listing((name, item) -> {
+                if (hasExpired.test(name)) {
+                    bucket.delete(item.name());
+                    deleted.incrementAndGet();
                 }
-            });
+            }));
+        } catch (IOException e) {
+            LOG.warn("cannot delete what has expired; use --keep forever for a write-once bucket: {}", Loop.reason(e));
         }
-
-        private boolean isBeforeWindow(ObjectName name) {
-            return !name.end().time().isAfter(windowStart);
-        }
-
-        private void keepUnless(boolean hasExpired, ObjectName name, long bytes) {
-            if (hasExpired && refusal == null) {
-                try {
-                    bucket.delete(name.toString());
-                    deleted++;
-                    return;
-                } catch (IOException e) {
-                    refusal = e;
-                }
-            }
-            if (policy.owns(name)) {
-                kept.add(name, bytes);
-            }
-        }
-
-        private void finish(String prefix) {
-            if (deleted > 0) {
-                LOG.info("deleted {} objects from before {}", deleted, windowStart);
-            }
-            if (refusal != null) {
-                LOG.warn(
-                        "cannot delete what has expired; use --keep forever for a write-once bucket: {}",
-                        Loop.reason(refusal));
-            }
-            try {
-                bucket.deleteAbandoned(prefix);
-            } catch (IOException e) {
-                LOG.warn("cannot delete interrupted uploads: {}", Loop.reason(e));
-            }
+        if (deleted.get() > 0) {
+            LOG.info("deleted {} expired objects", deleted);
         }
     }
 }

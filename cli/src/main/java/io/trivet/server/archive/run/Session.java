@@ -1,62 +1,80 @@
 package io.trivet.server.archive.run;
 
-import io.trivet.server.archive.ObjectName;
-import io.trivet.server.archive.Point;
-import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.TimelineId;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the archiver knows of the timeline that it writes, by the objects that it {@linkplain Policy#owns owns}. Thread-safe. */
+/**
+ * The timeline that the archiver writes, and the one place that says whether it is complete. The archiver vouches only for its own
+ * uploads: a base, and the segments after it without a gap. Thread-safe.
+ */
 final class Session {
     /** Replaying more log than this, and than the base has, takes longer than a new base is worth. */
     private static final long LOG_BYTES_PER_BASE = 1L << 30;
 
+    /** More make a base due. They take memory, and are listed each minute. */
+    private static final int SEGMENTS_PER_BASE = 20_000;
+
     /** While nothing can be uploaded, the oldest are dropped. */
     private static final int MAX_CAUGHT_UP = 1024;
 
+    /** A target that keeps losing objects needs the alert, not a base each minute. */
+    private static final int REPAIRS_PER_HOUR = 3;
+
+    private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(10);
+
+    /** @param isReadable false if the archiver may only write */
+    record Base(Upload upload, long savedAt, boolean isReadable) {
+        long index() {
+            return upload.name().after();
+        }
+    }
+
     private final TimelineId id;
     private final Clocks clocks;
-    private Timeline timeline;
+    private final History history = new History();
 
-    /** Each entry that the follower has taken up to this index is uploaded. */
+    /** Null unless the segments continue it. */
+    private @Nullable Base base;
+
+    /** They have each entry after {@link #first} and up to {@link #stored}. */
+    private final Deque<Upload> segments = new ArrayDeque<>();
+
+    private long first;
     private long stored;
+    private long logBytes;
 
-    /** For entries that may not be restorable yet: the last moment at which each was the cluster's last. */
+    /** For entries that may not be stored yet: the last moment at which each was the cluster's last. */
     private final NavigableMap<Long, Long> caughtUp = new TreeMap<>();
 
+    private final List<Long> losses = new ArrayList<>();
     private @Nullable Long completeAt;
-    private @Nullable Long baseAt;
-    private long confirmedAt;
+    private long inspectedAt;
+    private boolean hasBaseFailed;
 
-    /** The uploads since a listing began, which it may miss. Null between listings. */
-    private @Nullable Map<ObjectName, Long> unlisted;
-
-    Session(Timeline timeline, long position, Clocks clocks) {
-        this.id = timeline.id();
-        this.timeline = timeline;
-        this.stored = position;
+    Session(TimelineId id, Clocks clocks) {
+        this.id = id;
         this.clocks = clocks;
-        this.confirmedAt = clocks.nanoTime();
     }
 
     TimelineId id() {
         return id;
     }
 
-    /** A quorum had the timeline's history at this moment. */
-    synchronized void confirmed(long nanoTime) {
-        confirmedAt = nanoTime;
+    History history() {
+        return history;
     }
 
-    synchronized boolean isConfirmedSince(long nanoTime) {
-        return confirmedAt - nanoTime >= 0;
+    /** Whether a quorum has just had the timeline's history. */
+    boolean isCurrent() {
+        return history.isConfirmedSince(clocks.nanoTime() - CONFIRMED_WITHIN.toNanos());
     }
 
     /** Each write acknowledged before this moment is in an entry up to the index. */
@@ -67,67 +85,84 @@ final class Session {
         }
     }
 
-    /** The log up to this index is not going to be uploaded. */
+    /** The log up to this index does not count any more, and neither does an earlier base. */
     synchronized void skipTo(long index) {
+        first = Math.max(first, index);
         stored = Math.max(stored, index);
+        while (!segments.isEmpty() && segments.element().name().end().index() <= first) {
+            logBytes -= segments.remove().bytes();
+        }
+        base = base != null && base.index() >= first ? base : null;
     }
 
-    synchronized void uploaded(ObjectName name, long bytes) {
-        timeline.add(name, bytes);
-        stored = Math.max(stored, name.end().index());
-        if (name.isBase()) {
-            baseAt = clocks.nanoTime();
-        }
-        if (unlisted != null) {
-            unlisted.put(name, bytes);
-        }
+    synchronized void uploaded(Upload segment) {
+        segments.add(segment);
+        logBytes += segment.bytes();
+        stored = Math.max(stored, segment.name().end().index());
+        skipTo(
+                segments.size() > 2 * SEGMENTS_PER_BASE
+                        ? segments.element().name().end().index()
+                        : first);
+    }
+
+    synchronized void uploaded(Base newest) {
+        inspectedAt = base == null ? clocks.nanoTime() : inspectedAt;
+        base = newest;
+        hasBaseFailed = false;
+        skipTo(newest.index());
+    }
+
+    synchronized void baseFailed() {
+        hasBaseFailed = true;
     }
 
     synchronized boolean hasStored(long index) {
         return stored >= index;
     }
 
-    /** Each write acknowledged before so long ago can be restored. Null until that first holds. */
+    synchronized @Nullable Base base() {
+        return base;
+    }
+
+    synchronized List<Upload> segments() {
+        return List.copyOf(segments);
+    }
+
+    synchronized void inspected() {
+        inspectedAt = clocks.nanoTime();
+    }
+
+    synchronized void lost(Upload upload) {
+        base = base != null && base.upload().equals(upload) ? null : base;
+        skipTo(upload.name().end().index());
+        losses.add(clocks.nanoTime());
+    }
+
+    /**
+     * Each write acknowledged before so long ago can be restored. Null if that is not known of any time. It also grows while bases or
+     * inspections fail, so that the alert fires.
+     */
     synchronized @Nullable Duration age() {
-        for (Map.Entry<Long, Long> entry : caughtUp.descendingMap().entrySet()) {
-            if (entry.getKey() <= stored && timeline.covers(entry.getKey())) {
-                completeAt = entry.getValue();
-                caughtUp.headMap(entry.getKey(), true).clear();
-                break;
-            }
+        Map.Entry<Long, Long> newest = caughtUp.floorEntry(stored);
+        if (base == null || history.isForked()) {
+            completeAt = null;
+        } else if (newest != null
+                && !hasBaseFailed
+                && !clocks.hasPassed(Inspector.EVERY.multipliedBy(2), inspectedAt)) {
+            completeAt = newest.getValue();
+            caughtUp.headMap(newest.getKey(), true).clear();
         }
         return completeAt == null ? null : clocks.since(completeAt);
     }
 
     synchronized boolean needsBase(Duration every) {
-        if (!timeline.covers(stored)) {
-            return true;
+        losses.removeIf(loss -> clocks.hasPassed(Duration.ofHours(1), loss));
+        if (base == null) {
+            return losses.size() <= REPAIRS_PER_HOUR;
         }
-        List<ObjectName> bases = timeline.bases();
-        Point newest = bases.get(bases.size() - 1).end();
-        // A name has a node's time. If the clocks differ, a base looks old at once.
-        boolean isOld = Duration.between(newest.time(), clocks.now()).abs().compareTo(every) >= 0
-                && (baseAt == null || clocks.hasPassed(every, baseAt));
-        boolean isFar = timeline.logBytesSinceBase() > Math.max(LOG_BYTES_PER_BASE, timeline.newestBaseBytes());
-        return newest.index() < stored && (isOld || isFar);
-    }
-
-    /** The time of the furthest object; null without objects. */
-    synchronized @Nullable Instant end() {
-        Point end = timeline.end();
-        return end == null ? null : end.time();
-    }
-
-    synchronized void beginListing() {
-        unlisted = new HashMap<>();
-    }
-
-    /** Replaces what is known of the bucket, so that a base follows if objects have vanished. Null if the listing has failed. */
-    synchronized void endListing(@Nullable Timeline listed) {
-        if (listed != null && unlisted != null) {
-            unlisted.forEach(listed::add);
-            timeline = listed;
-        }
-        unlisted = null;
+        return hasBaseFailed
+                || (!segments.isEmpty() && clocks.hasPassed(every, base.savedAt()))
+                || segments.size() > SEGMENTS_PER_BASE
+                || logBytes > Math.max(LOG_BYTES_PER_BASE, base.upload().bytes());
     }
 }

@@ -51,8 +51,7 @@ final class Spool {
             LOG.warn("{} was deleted before its upload, so the archive has a gap", next.file());
             next.session().skipTo(next.name().end().index());
         } else {
-            bucket.put(next.name().toString(), next.file());
-            next.session().uploaded(next.name(), next.bytes());
+            next.session().uploaded(Upload.put(bucket, next.name(), next.file()));
         }
         queue.remove();
         Files.deleteIfExists(next.file());

@@ -5,12 +5,14 @@
  *   <li>{@code Follower} reads the log from a member, and writes encrypted segments to the {@code Spool}.
  *   <li>The {@code Spool} uploads them in order.
  *   <li>{@code Bases} saves, verifies, encrypts and uploads a backup when one is due.
+ *   <li>{@code Inspector} checks that the newest base and the log after it are still there.
  *   <li>{@code Retention} lists the timeline again, and deletes what has expired.
  *   <li>{@code Archiver} tells the members up to when the archive is complete.
  * </ol>
  *
  * <p>They share the {@code Session} of the current timeline. The bucket is the only state that outlasts the process: after kill -9 the
- * archiver resumes at the furthest object. So a base is uploaded only after the log up to it.
+ * archiver resumes at the furthest object. So a base is uploaded only after the log up to it. Names do not prove that older
+ * objects are intact, so each session needs a base of its own.
  */
 @NullMarked
 package io.trivet.server.archive.run;

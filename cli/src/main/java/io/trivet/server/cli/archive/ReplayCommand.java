@@ -14,6 +14,7 @@ import io.trivet.server.cli.options.ToolCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -83,7 +84,9 @@ abstract class ReplayCommand extends ToolCommand {
                 ProgressLine line = new ProgressLine(err())) {
             WorkDirectory work = workDirectory(temporary == null ? defaultTemporary() : temporary);
             Progress progress = showsProgress() ? line : Progress.NONE;
-            run(new Session(new Archive(bucket, identities), work, progress, this::note), timeline);
+            run(
+                    new Session(new Archive(bucket, identities), work, progress, this::note, InstantSource.system()),
+                    timeline);
         } finally {
             deleteDirectories();
             dismiss(cleaner);

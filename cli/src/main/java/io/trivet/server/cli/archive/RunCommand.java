@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "run",
         description = {
-            "Follows the log of a cluster, and stores it with regular base backups until it is stopped.",
-            "It needs a token with the operate permission, if the nodes require tokens."
+            "Follows the log of a cluster, and stores it with regular base backups until it is stopped. Each start stores a new base.",
+            "It needs a token with the permission backup or operate, if the nodes require tokens."
         })
 final class RunCommand extends ClusterCommand {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);

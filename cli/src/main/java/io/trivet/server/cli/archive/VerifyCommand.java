@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
         description = {
             "Verifies that every range of the archive can be restored. It reads all objects, replays from each base to the next,"
                     + " and compares the stores.",
-            "It exits with 8 if an object is unusable, or the latest point cannot be restored. Earlier gaps are only reported."
+            "It exits with 8 if an object is unusable, or the end of a timeline cannot be restored. Earlier gaps are only reported."
         })
 final class VerifyCommand extends ReplayCommand {
     @Override

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,7 +92,8 @@ class ChangingBucketTest {
             @Override
             public void close() {}
         };
-        return new Session(new Archive(faulty, Identities.NONE), work, Progress.NONE, lines::add);
+        return new Session(
+                new Archive(faulty, Identities.NONE), work, Progress.NONE, lines::add, InstantSource.system());
     }
 
     private String extract(Goal goal, Fault fault) throws Exception {
@@ -137,7 +139,7 @@ class ChangingBucketTest {
 
         ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new Goal.Latest(), breaking));
 
-        assertEquals("reset", e.getMessage());
+        assertTrue(e.getMessage().startsWith("the latest point cannot be restored: reset"), e.getMessage());
         assertEquals(ExitCode.STORAGE, e.exitCode());
     }
 
@@ -149,7 +151,7 @@ class ChangingBucketTest {
                     throw new BucketException(BucketException.Kind.REFUSED, "wrong credentials", null);
                 }));
 
-        assertEquals("wrong credentials", e.getMessage());
+        assertEquals("the latest point cannot be restored: wrong credentials", e.getMessage());
         assertEquals(ExitCode.CONFIGURATION, e.exitCode());
     }
 
@@ -164,7 +166,7 @@ class ChangingBucketTest {
     void when_thePointExpiresMeanwhile_then_theNewStartIsNamed() {
         ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new Goal.Revision(2), retention()));
 
-        assertTrue(e.getMessage().contains("after:  --at " + Points.text(history.point(3))), e.getMessage());
+        assertTrue(e.getMessage().contains("after:  --revision 3 "), e.getMessage());
     }
 
     @Test

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Recipients;
 import io.trivet.statemachine.command.Entry;
@@ -54,10 +57,12 @@ class ArchiverTest {
         final Follower follower = new Follower(members, bucket, spool, work, policy, cluster);
         final Bases bases = new Bases(members, follower, bucket, work, policy, cluster);
 
+        final Inspector inspector = new Inspector(follower::session, bucket, cluster);
+
         void run(Duration time) {
             for (long i = 0; i < time.dividedBy(TICK); i++) {
                 cluster.pass(TICK);
-                for (Loop.Step step : List.<Loop.Step>of(follower::step, spool::step, bases::step)) {
+                for (Loop.Step step : List.<Loop.Step>of(follower::step, spool::step, bases::step, inspector::step)) {
                     try {
                         for (Duration pause = Duration.ZERO; pause.isZero(); ) {
                             pause = step.run();
@@ -137,20 +142,79 @@ class ArchiverTest {
     }
 
     @Test
-    void when_theClusterIsIdle_then_theBucketIsLeftAlone_andCompactedElectionsLeaveNoGap() throws IOException {
-        settle();
-        int calls = bucket.calls;
+    void when_theClusterIsIdle_then_eachMinuteCostsThreeRequests() {
+        PlayedArchiver idle = new PlayedArchiver(cluster, bucket, work, policy);
+        idle.run(INTERVAL);
+        bucket.calls = 0;
         cluster.elect();
+        idle.run(Duration.ofMinutes(10));
+        assertEquals(30, bucket.calls);
         cluster.pass(Duration.ofDays(3));
-        settle();
-        assertEquals(calls, bucket.calls);
-        assertEquals(Duration.ZERO, archiver.age());
+        idle.run(INTERVAL);
+        assertEquals(1, bucket.objects.size());
+        assertTrue(idle.isComplete());
+    }
 
-        cluster.compact();
-        cluster.put("after");
+    @Test
+    void when_theArchiverMayOnlyWrite_then_itIsComplete_andStillNoticesALoss() {
+        bucket.isWriteOnly = true;
+        settle();
+        assertEquals(Duration.ZERO, archiver.age());
+        assertEquals(1, cluster.backups);
+        bucket.objects.clear();
+        settle();
+        assertEquals(2, cluster.backups);
+    }
+
+    @Test
+    void when_objectsAreOnlyTouched_orAReadFailsBriefly_then_noBaseIsTaken() throws IOException {
+        settle();
+        cluster.put("one");
+        settle();
+        bucket.modified.replaceAll((name, time) -> time.plusSeconds(1));
+        bucket.unreadable.addAll(bucket.objects.keySet());
+        archiver.run(TICK);
+        bucket.unreadable.clear();
         settle();
         assertWholeLog();
-        assertEquals(2, cluster.backups, "the base was old");
+        assertEquals(1, cluster.backups);
+    }
+
+    @Test
+    void when_theTargetOfAnIdleClusterIsDown_then_theArchiveFallsBehind() {
+        PlayedArchiver idle = new PlayedArchiver(cluster, bucket, work, policy);
+        idle.run(INTERVAL);
+        assertTrue(idle.isComplete());
+        bucket.isDown = true;
+        idle.run(Duration.ofMinutes(3));
+        assertFalse(idle.isComplete());
+    }
+
+    @Test
+    void when_theTargetKeepsLosingObjects_then_basesPause_soThatTheAlertFires() {
+        bucket.afterListing = bucket.objects::clear;
+        archiver.run(Duration.ofMinutes(10));
+        assertEquals(4, cluster.backups);
+        assertNull(archiver.age());
+    }
+
+    @Test
+    void when_theLogOutgrowsAGibibyteAndTheBase_then_aBaseIsDue() {
+        Session session = new Session(new TimelineId("shop", "aa", 1), cluster);
+        session.uploaded(new Session.Base(upload(session, 1, 1, 100), cluster.nanoTime(), true));
+        session.uploaded(upload(session, 1, 2, (1L << 30) + 1));
+        assertTrue(session.needsBase(INTERVAL));
+        session.uploaded(new Session.Base(upload(session, 2, 2, 3L << 30), cluster.nanoTime(), true));
+        session.uploaded(upload(session, 2, 3, 2L << 30));
+        assertFalse(session.needsBase(INTERVAL));
+    }
+
+    private static Upload upload(Session session, long after, long last, long bytes) {
+        return new Upload(
+                POLICY.segment(session.id(), after, new Point(new Stamp(last, 1, 0), last, true, Instant.EPOCH)),
+                bytes,
+                0,
+                "");
     }
 
     @Test
@@ -187,7 +251,7 @@ class ArchiverTest {
         settle();
         cluster.put("lost");
         cluster.put("lost too");
-        cluster.compact();
+        cluster.nodes.forEach(node -> node.compactBefore(4));
         archiver.run(Follower.GRACE);
         assertTrue(archiver.age().compareTo(Follower.GRACE) >= 0);
         settle();
@@ -198,7 +262,7 @@ class ArchiverTest {
     }
 
     @Test
-    void when_theArchiverIsKilled_then_theNextResumesWithoutABase() throws IOException {
+    void when_theArchiverIsKilled_then_theNextResumesWithoutAGap_andTakesABase() throws IOException {
         settle();
         cluster.put("stored");
         archiver.run(TICK);
@@ -207,7 +271,7 @@ class ArchiverTest {
         archiver = new Parts();
         settle();
         assertWholeLog();
-        assertEquals(1, cluster.backups);
+        assertEquals(2, cluster.backups);
     }
 
     @Test
@@ -236,11 +300,12 @@ class ArchiverTest {
     @Test
     void when_theTargetIsDownForLong_then_fewFilesWait_andNothingIsLost() throws IOException {
         settle();
+        assertEquals(Duration.ZERO, archiver.age());
         bucket.isDown = true;
         for (int i = 0; i < 20; i++) {
             cluster.put("value " + i);
             archiver.run(INTERVAL);
-            cluster.compact();
+            cluster.nodes.forEach(node -> node.compactBefore(cluster.entries.size()));
         }
         assertTrue(archiver.age().toSeconds() >= 200);
         assertEquals(3, Disk.list(work.path()).size(), "the lock, one that waits and one that grows");
@@ -353,6 +418,7 @@ class ArchiverTest {
     void when_aBaseIsAheadOfTheLog_then_itWaits_andTheArchiveIsNotComplete() throws IOException {
         cluster.beforeBackup = () -> cluster.put("meanwhile");
         archiver.follower.step();
+        archiver.follower.step();
         archiver.bases.step();
         archiver.follower.step();
         archiver.bases.step();
@@ -366,6 +432,7 @@ class ArchiverTest {
     /** The manifest is dated after the checkpoint, and lacks what is written in between. */
     @Test
     void when_aBaseTakesLong_then_itsTimeIsThatOfTheRequest() throws IOException {
+        archiver.follower.step();
         archiver.follower.step();
         Instant asked = cluster.now();
         cluster.beforeBackup = () -> cluster.pass(Duration.ofMinutes(1));
@@ -393,7 +460,7 @@ class ArchiverTest {
         cluster.put("one");
         settle();
         bucket.objects.clear();
-        new Retention(archiver.follower::session, bucket, policy, cluster).step();
+
         settle();
         assertEquals(List.of("aa-1 2..2"), ranges());
     }
@@ -412,7 +479,7 @@ class ArchiverTest {
         archiver.follower.step();
         archiver.follower.step();
         archiver.spool.step();
-        new Retention(archiver.follower::session, bucket, policy, cluster).step();
+
         assertNull(archiver.age());
 
         restartWith(OTHER_KEY, KEY);
@@ -421,9 +488,9 @@ class ArchiverTest {
         assertEquals(Duration.ZERO, archiver.age());
         assertEquals(List.of("aa-1 1..2"), ranges());
 
+        String fingerprint = policy.recipients().fingerprint();
         restartWith(KEY.toUpperCase(Locale.ROOT), " " + OTHER_KEY);
-        settle();
-        assertEquals(2, cluster.backups, "these are the same keys");
+        assertEquals(fingerprint, policy.recipients().fingerprint(), "these are the same keys");
     }
 
     @Test
@@ -439,13 +506,12 @@ class ArchiverTest {
     @Test
     void when_eachBaseFails_then_nodesAreAskedEverMoreRarely() {
         cluster.sendsGarbage = true;
-        archiver.run(Duration.ofMinutes(1));
-        assertTrue(cluster.backups <= 6 * cluster.nodes.size(), cluster.backups + " backups");
-
+        PlayedArchiver failing = new PlayedArchiver(cluster, bucket, work, policy);
+        failing.run(Duration.ofMinutes(10));
+        assertTrue(cluster.backups <= 12 * cluster.nodes.size(), cluster.backups + " backups");
         cluster.sendsGarbage = false;
-        cluster.pass(Duration.ofMinutes(10));
-        settle();
-        assertEquals(Duration.ZERO, archiver.age());
+        failing.run(Duration.ofMinutes(5));
+        assertTrue(failing.isComplete());
     }
 
     @Test

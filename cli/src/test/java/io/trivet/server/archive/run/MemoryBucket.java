@@ -11,14 +11,24 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
-/** A bucket whose faults a test chooses. One thread. */
+/** A bucket whose faults a test chooses. One thread changes it. */
 final class MemoryBucket implements Bucket {
     final TreeMap<String, byte[]> objects = new TreeMap<>();
+    final Map<String, Instant> modified = new HashMap<>();
+    final Set<String> unreadable = new HashSet<>();
+    InstantSource clock = () -> Instant.EPOCH;
+    Predicate<String> refusesPut = name -> false;
+    boolean isWriteOnly;
     boolean isDown;
     boolean isWriteOnce;
     int calls;
@@ -47,23 +57,34 @@ final class MemoryBucket implements Bucket {
     @Override
     public String put(String name, Path file) throws IOException {
         call();
-        if (objects.putIfAbsent(name, Files.readAllBytes(file)) != null) {
+        if (refusesPut.test(name)) {
+            throw new BucketException(BucketException.Kind.REFUSED, "cannot write " + name, null);
+        } else if (objects.putIfAbsent(name, Files.readAllBytes(file)) != null) {
             throw new AssertionError(name + " is overwritten");
         }
-        return "";
+        modified.put(name, clock.instant());
+        return clock.instant().toString();
     }
 
     @Override
-    public InputStream get(String name) {
-        return new ByteArrayInputStream(objects.get(name));
+    public InputStream get(String name) throws IOException {
+        call();
+        byte[] content = objects.get(name);
+        if (isWriteOnly || unreadable.contains(name)) {
+            throw new BucketException(BucketException.Kind.REFUSED, "cannot read " + name, null);
+        } else if (content == null) {
+            throw new BucketException(BucketException.Kind.MISSING, name + " is missing", null);
+        }
+        return new ByteArrayInputStream(content);
     }
 
     @Override
     public void list(String prefix, String from, Listing listing) throws IOException {
         call();
-        for (Map.Entry<String, byte[]> object : new TreeMap<>(objects).entrySet()) {
+        for (Map.Entry<String, byte[]> object : new TreeMap<>(objects.tailMap(from)).entrySet()) {
             if (object.getKey().startsWith(prefix)) {
-                listing.accept(new Item(object.getKey(), object.getValue().length, Instant.EPOCH, ""));
+                Instant time = modified.getOrDefault(object.getKey(), Instant.EPOCH);
+                listing.accept(new Item(object.getKey(), object.getValue().length, time, time.toString()));
             }
         }
         afterListing.run();

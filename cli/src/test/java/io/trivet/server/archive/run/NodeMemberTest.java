@@ -98,7 +98,7 @@ class NodeMemberTest {
 
         MemberException refusal = assertThrows(MemberException.class, () -> member.log(OptionalLong.empty(), false));
 
-        assertTrue(refusal.getMessage().contains("the token needs operate"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("the token needs the permission backup"), refusal.getMessage());
         Poll.until("the new token is sent", Duration.ofSeconds(60), () -> {
             try {
                 return member.log(OptionalLong.empty(), false).cluster().equals("c");

@@ -11,9 +11,11 @@ import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,6 +28,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
 
 /** A log, members that serve it as nodes do, and clocks that stand still. Each entry with writes makes one revision. */
 final class PlayedCluster implements Clocks {
@@ -43,27 +47,49 @@ final class PlayedCluster implements Clocks {
     /** How far the archiver's clock is ahead. */
     Duration skew = Duration.ZERO;
 
+    /** How far the clocks of the nodes are ahead. */
+    Duration nodeSkew = Duration.ZERO;
+
     private final Path directory;
-    private Instant time = Instant.parse("2026-12-31T14:00:00Z");
+    private final AtomicReference<Instant> time;
     private long lastIndex;
 
     PlayedCluster(Path directory) {
         this.directory = directory;
-        put("first");
+        this.time = new AtomicReference<>(Instant.parse("2026-01-31T14:00:00Z"));
+        append(wallMillis -> new Command.RaiseLevel(Level.NEWEST));
+    }
+
+    /** A copy of its machines, which live in the same time. */
+    PlayedCluster(PlayedCluster original) {
+        this.directory = original.directory;
+        this.time = original.time;
+        this.lastIndex = original.lastIndex;
+        this.incarnation = original.incarnation;
+        entries.addAll(original.entries);
+    }
+
+    Instant realTime() {
+        return time.get();
+    }
+
+    /** The key that an entry puts, and no other. */
+    static byte[] key(long wallMillis) {
+        return Long.toString(wallMillis).getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
     public Instant now() {
-        return time.plus(skew);
+        return realTime().plus(skew);
     }
 
     @Override
     public long nanoTime() {
-        return time.toEpochMilli() * 1_000_000;
+        return realTime().toEpochMilli() * 1_000_000;
     }
 
     void pass(Duration duration) {
-        time = time.plus(duration);
+        time.set(realTime().plus(duration));
     }
 
     long put(String value) {
@@ -72,10 +98,16 @@ final class PlayedCluster implements Clocks {
 
     /** Returns the index. */
     long put(byte[] value) {
+        return append(wallMillis -> new Command.Put(key(wallMillis), value, "", Condition.ALWAYS, Lifetime.FOREVER));
+    }
+
+    private long append(LongFunction<Command> command) {
         pass(Duration.ofMillis(1));
-        Command put = new Command.Put(new byte[] {'k'}, value, "", Condition.ALWAYS, Lifetime.FOREVER);
+        long wallMillis = realTime().plus(nodeSkew).toEpochMilli();
         entries.add(new Entry(
-                ++lastIndex, 1, ByteBuffer.wrap(ProposalCodec.encode(new Proposal(time.toEpochMilli(), put)))));
+                ++lastIndex,
+                1,
+                ByteBuffer.wrap(ProposalCodec.encode(new Proposal(wallMillis, command.apply(wallMillis))))));
         return lastIndex;
     }
 
@@ -91,6 +123,7 @@ final class PlayedCluster implements Clocks {
     void rollBack(long index) {
         entries.removeIf(entry -> entry.index() > index);
         lastIndex = index;
+        nodes.forEach(node -> node.compacted = Math.min(node.compacted, index));
     }
 
     private ByteBuffer sent(Entry entry) {
@@ -103,6 +136,10 @@ final class PlayedCluster implements Clocks {
 
         void compact() {
             compacted = lastIndex;
+        }
+
+        void compactBefore(long index) {
+            compacted = index - 1;
         }
 
         @Override
@@ -125,7 +162,7 @@ final class PlayedCluster implements Clocks {
             return new LogPage(
                     "shop",
                     incarnation,
-                    time,
+                    realTime().plus(nodeSkew),
                     isKnown ? new LogPage.Previous(stamp.index(), stamp.term(), stamp.wallMillis()) : null,
                     entries.subList(first, end).stream()
                             .map(entry -> new LogPage.Entry(entry.index(), entry.term(), sent(entry)))
@@ -147,14 +184,17 @@ final class PlayedCluster implements Clocks {
                         return;
                     }
                     beforeBackup.run();
-                    Path own = Files.createDirectory(directory.resolve("backup-" + ++backups));
+                    backups++;
+                    Path own = Files.createTempDirectory(directory, "backup");
                     try (Store store =
                             Store.open(own.resolve("store"), "shop", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
                         store.apply(entries);
                         store.checkpoint(own.resolve("checkpoint"));
                     }
-                    CheckpointManifest.write(own.resolve("checkpoint"), "test", time);
+                    CheckpointManifest.write(
+                            own.resolve("checkpoint"), "test", realTime().plus(nodeSkew));
                     BackupFile.write(own.resolve("checkpoint"), out);
+                    Disk.deleteTree(own);
                 }
 
                 @Override

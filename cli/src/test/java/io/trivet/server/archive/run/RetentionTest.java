@@ -1,7 +1,6 @@
 package io.trivet.server.archive.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.ObjectName;
@@ -41,14 +40,15 @@ class RetentionTest {
 
     private void store(ObjectName name) {
         bucket.objects.put(name.toString(), new byte[1]);
+        bucket.modified.put(name.toString(), point(name.end().index()).time());
     }
 
     private Timeline listed() throws IOException {
         return bucket.timelines(OWN.prefix()).get(0);
     }
 
-    private Session session(int today) throws IOException {
-        return new Session(listed(), listed().end().index(), clocks(today));
+    private static Session session(int today) {
+        return new Session(OWN, clocks(today));
     }
 
     private static Clocks clocks(int today) {
@@ -86,9 +86,9 @@ class RetentionTest {
     }
 
     @Test
-    void when_allBasesAreOld_then_twoStay() throws IOException {
-        fill(OWN, 30, 1, 2, 3, 4);
-        assertEquals(List.of(3L, 4L), expire(30, WEEK));
+    void when_allBasesButTheNewestAreOld_then_twoStay() throws IOException {
+        fill(OWN, 30, 1, 2, 3, 29);
+        assertEquals(List.of(3L, 29L), expire(30, WEEK));
     }
 
     @Test
@@ -106,39 +106,63 @@ class RetentionTest {
         }
         bucket.objects.put(OWN.prefix() + "base/before-the-upgrade.trivet.age", new byte[1]);
         Set<String> others = Set.copyOf(bucket.objects.keySet());
-        fill(OWN, 30, 1, 2, 3, 4);
-        assertEquals(List.of(3L, 4L), expire(30, WEEK));
+        fill(OWN, 30, 1, 2, 3, 29);
+        assertEquals(List.of(3L, 29L), expire(30, WEEK));
         assertTrue(bucket.objects.keySet().containsAll(others));
     }
 
     @Test
     void when_theBucketRefusesDeletes_then_oneIsTried_andTheArchiveStaysWhole() throws IOException {
-        fill(OWN, 30, 1, 2, 3, 4);
+        fill(OWN, 30, 1, 2, 3, 29);
         Session session = session(30);
         bucket.isWriteOnce = true;
         bucket.calls = 0;
         expire(session, 30, WEEK);
         assertEquals(3, bucket.calls, "two listings and a delete");
-        assertFalse(session.needsBase(Duration.ofDays(100)));
+        assertEquals(4, listed().bases().size());
+    }
+
+    /** Stores a base under a wrong clock, which is also the bucket's. */
+    private void storeMisdated(int day, int claimed) {
+        Point wrong = point(claimed);
+        ObjectName name =
+                POLICY.base(OWN, new Point(new Stamp(day, 1, wrong.stamp().wallMillis()), day, true, wrong.time()));
+        store(name);
+        bucket.modified.put(name.toString(), wrong.time());
     }
 
     @Test
-    void when_aListingMissesAnUpload_then_noGapIsImagined() throws IOException {
-        fill(OWN, 3, 1);
-        Session session = session(4);
-        bucket.afterListing = () -> session.uploaded(ObjectName.ofSegment(OWN, 3, point(4), true), 1);
-        expire(session, 4, WEEK);
-        assertFalse(session.needsBase(WEEK));
+    void when_anOldBaseIsOfTheFuture_then_itExpiresWithItsNeighbours() throws IOException {
+        fill(OWN, 20, 1, 5, 12, 14, 19);
+        storeMisdated(3, 33);
+        assertEquals(List.of(12L, 14L, 19L), expire(20, WEEK));
     }
 
     @Test
-    void when_theLogOutgrowsAGibibyteAndTheBase_then_aBaseIsDue() throws IOException {
-        fill(OWN, 2, 1);
-        Session session = session(2);
-        session.uploaded(ObjectName.ofSegment(OWN, 2, point(3), true), 1L << 30);
-        assertTrue(session.needsBase(WEEK));
-        session.uploaded(ObjectName.ofBase(OWN, point(3), true), 3L << 30);
-        session.uploaded(ObjectName.ofSegment(OWN, 3, point(4), true), 2L << 30);
-        assertFalse(session.needsBase(WEEK));
+    void when_allClocksJumpBeforeABase_then_theWindowStays() throws IOException {
+        fill(OWN, 20, 1, 5, 12, 14, 19);
+        storeMisdated(20, 1000);
+        assertEquals(List.of(1L, 5L, 12L, 14L, 19L, 20L), expire(1000, Duration.ofDays(30)));
+    }
+
+    @Test
+    void when_objectsAreForOtherRecipients_then_theyExpireOnlyTogether() throws IOException {
+        fill(OWN, 20, 1, 5, 12, 14, 19);
+        ObjectName stopped = POLICY.base(OWN, point(4)).marked("aaaa");
+        List<ObjectName> running = List.of(
+                POLICY.base(OWN, point(2)).marked("bbbb"),
+                POLICY.segment(OWN, 2, point(3)).marked("bbbb"),
+                POLICY.segment(OWN, 3, point(20)).marked("bbbb"));
+        store(stopped);
+        running.forEach(this::store);
+
+        expire(session(20), 20, WEEK);
+
+        assertEquals(
+                running,
+                bucket.objects.keySet().stream()
+                        .map(ObjectName::parse)
+                        .filter(name -> !POLICY.owns(name))
+                        .toList());
     }
 }

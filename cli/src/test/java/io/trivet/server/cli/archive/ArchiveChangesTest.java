@@ -90,7 +90,7 @@ class ArchiveChangesTest extends WithHistory {
         commands.run("changes --from " + time(3) + " --to " + time(3)).expect(8, "GAP");
         commands.run("changes --from " + time(2) + " --to " + end(2)).expect(0);
         commands.run("changes --from " + time(5) + " --to " + time(9)).expect(0, "the archive ends at " + end(5));
-        commands.run("changes --from " + time(9)).expect(8, "before: --at " + end(5));
+        commands.run("changes --from " + time(9)).expect(8, "before: --revision 5");
     }
 
     @Test

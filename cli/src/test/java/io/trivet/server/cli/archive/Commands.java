@@ -24,8 +24,7 @@ import java.util.stream.Stream;
 
 /** Runs {@code trivet archive} in this process, on the directory {@code archive} of a test. */
 final class Commands {
-    private static final Pattern NEAREST =
-            Pattern.compile("(?:before|after): +(--.*?)(?: \\(revision.*)?$", Pattern.MULTILINE);
+    private static final Pattern NEAREST = Pattern.compile("(?:before|after): +(--.*?)(?: \\(.*)?$", Pattern.MULTILINE);
 
     record Result(int code, String out, String err) {
         @CanIgnoreReturnValue

@@ -51,7 +51,7 @@ class DamagedArchiveTest extends WithHistory {
 
         Result refused = commands.extract("--at " + time(5)).expect(8, name(damaged) + " is corrupt");
 
-        assertEquals(List.of("--at " + end(2), "--at " + end(6)), refused.nearest());
+        assertEquals(List.of("--revision 2", "--revision 6"), refused.nearest());
         assertEquals(history.digest(2), commands.digest(refused.nearest().get(0)));
         assertEquals(history.digest(6), commands.digest(refused.nearest().get(1)));
         assertEquals(history.digest(2), commands.digest("--revision 2"));
@@ -89,7 +89,7 @@ class DamagedArchiveTest extends WithHistory {
         history.segment(3, history.point(4));
 
         assertEquals(
-                List.of("--at " + end(2)),
+                List.of("--revision 2"),
                 commands.extract("--latest")
                         .expect(8, "after index 2 is missing")
                         .nearest());
@@ -99,7 +99,7 @@ class DamagedArchiveTest extends WithHistory {
     }
 
     @Test
-    void when_theNewestTimelineHasNoBase_then_verifyFails_untilAnotherIsNewer() throws Exception {
+    void when_aTimelineHasNoBase_then_verifyFails_whicheverWasWrittenLast() throws Exception {
         try (PlayedHistory restored = new PlayedHistory(commands.archive, "shop/def-1")) {
             restored.puts("a");
             restored.segment();
@@ -108,7 +108,8 @@ class DamagedArchiveTest extends WithHistory {
 
         history.puts("a", "b");
         history.segment();
-        commands.run("verify").expect(0, "shop/def-1 has no base");
+        commands.run("verify").expect(8, "shop/def-1 has no base", "restart the archiver");
+        commands.run("verify --timeline abc").expect(0);
     }
 
     @Test
@@ -141,8 +142,10 @@ class DamagedArchiveTest extends WithHistory {
         history.segment(3, history.point(4));
 
         assertEquals(
-                List.of("--at " + end(1)),
+                List.of("--revision 1"),
                 commands.extract("--latest").expect(8, "have different entries").nearest());
+        commands.extract("--at " + time(2)).expect(8, "have different entries");
+        assertEquals(history.digest(1), commands.digest("--revision 1"));
         commands.run("verify").expect(8, "have different entries");
     }
 

@@ -77,15 +77,15 @@ class ExtractPointTest extends WithHistory {
         history.base();
 
         Result inGap = commands.extract("--at " + time(3)).expect(8, "after index 2 is missing");
-        assertEquals(List.of("--at " + end(2), "--at " + end(4)), inGap.nearest());
+        assertEquals(List.of("--revision 2", "--revision 4"), inGap.nearest());
         assertEquals(inGap.nearest(), commands.extract("--revision 3").expect(8).nearest());
         assertEquals(history.digest(2), commands.digest(inGap.nearest().get(0)));
         assertEquals(history.digest(4), commands.digest(inGap.nearest().get(1)));
         assertEquals(
-                List.of("--at " + end(1)),
+                List.of("--revision 1"),
                 commands.extract("--at " + time(1)).expect(8, "before: none").nearest());
         assertEquals(
-                List.of("--at " + end(4)),
+                List.of("--revision 4"),
                 commands.extract("--at " + time(4).plusMillis(501)).expect(8).nearest());
     }
 
@@ -166,7 +166,7 @@ class ExtractPointTest extends WithHistory {
 
         commands.run("list").expect(0, "(revision at most 9)");
         assertEquals(history.digest(3), commands.digest("--revision 3"));
-        commands.extract("--revision 7").expect(8, "before: --at " + time(4) + " (revision 4)");
+        commands.extract("--revision 7").expect(8, "before: --revision 4 (" + time(4));
     }
 
     @Test

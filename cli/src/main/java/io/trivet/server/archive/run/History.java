@@ -1,0 +1,80 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.server.archive.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster's recent entries. They tell a second archiver's objects from those of a copy of the cluster. Thread-safe. */
+final class History {
+    /** Several minutes of the heaviest load, in 4 MiB. */
+    private static final int SIZE = 1 << 20;
+
+    private static final int UNKNOWN = 0;
+    private static final int RAFTS_OWN = 2;
+
+    /** By index. The hash of a stamp is odd. */
+    private final int[] hashes = new int[SIZE];
+
+    private long last = -1;
+    private long confirmedAt;
+    private boolean isConfirmed;
+    private boolean isForked;
+
+    /** The furthest end of a listed object that the follower has yet to reach. */
+    private @Nullable Stamp awaited;
+
+    private long awaitedSince;
+
+    /** The next entry with writes. */
+    void add(Stamp stamp) {
+        advance(stamp, RAFTS_OWN);
+    }
+
+    void skipTo(Stamp stamp) {
+        advance(stamp, UNKNOWN);
+    }
+
+    private synchronized void advance(Stamp stamp, int between) {
+        for (last = Math.max(last, stamp.index() - SIZE); last < stamp.index(); ) {
+            last++;
+            hashes[Math.floorMod(last, SIZE)] = last == stamp.index() ? hash(stamp) : between;
+        }
+    }
+
+    private static int hash(Stamp stamp) {
+        return Long.hashCode(stamp.wallMillis() + (stamp.term() << 24)) * 2 + 1;
+    }
+
+    /** Whether the cluster is proved to have another entry at that index. */
+    synchronized boolean contradicts(Stamp stamp) {
+        int hash = hashes[Math.floorMod(stamp.index(), SIZE)];
+        return stamp.index() <= last && stamp.index() > last - SIZE && hash != UNKNOWN && hash != hash(stamp);
+    }
+
+    /** An object of the timeline ends with this entry. */
+    synchronized void listed(Stamp end, long nanoTime) {
+        isForked |= contradicts(end);
+        if (end.index() > (awaited == null ? last : awaited.index())) {
+            awaited = end;
+            awaitedSince = nanoTime;
+        }
+    }
+
+    /** A quorum had these entries at that moment, and perhaps more. */
+    synchronized void confirmed(long nanoTime, boolean hasMore) {
+        isConfirmed = true;
+        confirmedAt = nanoTime;
+        if (awaited != null && !hasMore && nanoTime - awaitedSince > 0) {
+            isForked |= awaited.index() > last || contradicts(awaited);
+            awaited = null;
+        }
+    }
+
+    synchronized boolean isConfirmedSince(long nanoTime) {
+        return isConfirmed && !isForked && confirmedAt - nanoTime >= 0;
+    }
+
+    /** Whether the timeline has an entry that the cluster lacks. */
+    synchronized boolean isForked() {
+        return isForked;
+    }
+}

@@ -1,0 +1,104 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.Bucket.Item;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks that the bucket still has what the latest point needs, and no other history. Only {@code verify} finds silent corruption. One thread. */
+final class Inspector {
+    static final Duration EVERY = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Item MISSING = new Item("", -1, Instant.EPOCH, "");
+
+    /** With the backoff, that is about 15 s. A listing may lag, and a read may fail by chance. */
+    private static final int ATTEMPTS = 7;
+
+    private final Supplier<@Nullable Session> current;
+    private final Bucket bucket;
+    private final Clocks clocks;
+    private @Nullable Upload suspect;
+    private int attempts;
+
+    Inspector(Supplier<@Nullable Session> current, Bucket bucket, Clocks clocks) {
+        this.current = current;
+        this.bucket = bucket;
+        this.clocks = clocks;
+    }
+
+    Duration step() throws IOException {
+        Session session = current.get();
+        Session.Base base = session == null ? null : session.base();
+        if (session == null || base == null) {
+            return IDLE;
+        }
+        List<Upload> needed = new ArrayList<>(session.segments());
+        needed.add(0, base.upload());
+        Map<ObjectName, Item> listed = list(session, needed);
+        for (int i = 0; i < needed.size(); i++) {
+            Upload upload = needed.get(i);
+            try {
+                check(
+                        upload,
+                        listed.getOrDefault(upload.name(), MISSING),
+                        base.isReadable(),
+                        i == 0 || i == needed.size() - 1);
+            } catch (IOException e) {
+                attempts = upload.equals(suspect) ? attempts + 1 : 1;
+                suspect = upload;
+                if (attempts < ATTEMPTS) {
+                    throw e;
+                }
+                LOG.warn("the archive is not complete until it has a new base: {}", Loop.reason(e));
+                session.lost(upload);
+                return IDLE;
+            }
+        }
+        suspect = null;
+        session.inspected();
+        return EVERY;
+    }
+
+    /** Lists the bases, and the log from the first day that is needed. */
+    private Map<ObjectName, Item> list(Session session, List<Upload> needed) throws IOException {
+        Map<ObjectName, Item> found = new HashMap<>();
+        Instant first = clocks.now();
+        for (Upload upload : needed) {
+            found.put(upload.name(), MISSING);
+            first = Collections.min(List.of(first, upload.name().end().time()));
+        }
+        Bucket.Listing listing = ObjectName.listing((name, item) -> {
+            session.history().listed(name.end().stamp(), clocks.nanoTime());
+            found.replace(name, item);
+        });
+        String log = session.id().prefix() + "log/";
+        bucket.list(session.id().prefix() + "base/", listing);
+        bucket.list(log, log + LocalDate.ofInstant(first, ZoneOffset.UTC), listing);
+        return found;
+    }
+
+    private void check(Upload upload, Item item, boolean isReadable, boolean isProbed) throws IOException {
+        if (item.equals(MISSING)) {
+            throw new IOException(upload.name() + " is missing");
+        } else if (item.bytes() != upload.bytes() || (isReadable && !upload.hasItsContent(bucket, item.version()))) {
+            throw new IOException(upload.name() + " has changed since its upload");
+        } else if (isReadable && isProbed) {
+            bucket.probe(item.name());
+        }
+    }
+}
