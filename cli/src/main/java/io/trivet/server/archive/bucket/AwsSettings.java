@@ -58,10 +58,21 @@ final class AwsSettings {
 
     Region region() throws BucketException {
         String region = setting(options.region(), "region", "AWS_REGION", "AWS_DEFAULT_REGION");
-        if (region != null && !region.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
+        if (region != null && !region.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
             throw refused("'" + region + "' is not the name of a region, such as eu-west-1");
         }
-        return region == null ? Region.US_EAST_1 : Region.of(region.toLowerCase(Locale.ROOT));
+        return region == null
+                ? Region.US_EAST_1
+                : Region.of(endpoint() == null ? region.toLowerCase(Locale.ROOT) : region);
+    }
+
+    @Nullable String encryption() throws BucketException {
+        boolean hasKey = options.kmsKeyId() != null;
+        String name = options.encryption() == null && hasKey ? "aws:kms" : options.encryption();
+        if (name != null && !name.matches("aws:kms(:dsse)?") && (hasKey || !name.equals("AES256"))) {
+            throw refused("--s3-sse must be aws:kms or aws:kms:dsse, or AES256 without --s3-sse-kms-key-id");
+        }
+        return name;
     }
 
     /** Null for that of AWS in the region. */

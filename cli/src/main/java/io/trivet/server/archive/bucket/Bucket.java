@@ -15,7 +15,7 @@ public interface Bucket extends AutoCloseable {
      * A listed object.
      *
      * @param modified by the bucket's clock
-     * @param version changes when the object is rewritten, and may also change without that
+     * @param version changes with the content, a file's permissions and a transition to Glacier; it may also change without them
      */
     record Item(String name, long bytes, Instant modified, String version) {}
 

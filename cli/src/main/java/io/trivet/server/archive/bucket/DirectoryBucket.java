@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
@@ -51,7 +51,7 @@ public final class DirectoryBucket implements Bucket {
     private final Set<Path> skipped = ConcurrentHashMap.newKeySet();
 
     /** @param name ends with a slash for a directory, which gives the order of S3 */
-    private record Entry(String name, Path path, BasicFileAttributes attributes) {
+    private record Entry(String name, Path path, BasicFileAttributes attributes, String version) {
         static final Comparator<Entry> ORDER =
                 Comparator.comparing(entry -> entry.name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
     }
@@ -119,11 +119,18 @@ public final class DirectoryBucket implements Bucket {
                 Disk.sync(directory);
             }
             Disk.sync(root);
-            return Files.getLastModifiedTime(object).toString();
+            return version(object);
         } catch (IOException e) {
             deleteQuietly(part);
             throw failure("cannot write " + object, e);
         }
+    }
+
+    /** The time of the last change also covers ACLs, but it is coarse. */
+    private static String version(Path file) throws IOException {
+        return new TreeMap<>(Files.readAttributes(file, "unix:ctime,ino,size,mode,uid,gid"))
+                .values()
+                .toString();
     }
 
     /** Those between the root and an object, from the top. */
@@ -196,27 +203,27 @@ public final class DirectoryBucket implements Bucket {
 
     @Override
     public void list(String prefix, String from, Listing listing) throws IOException {
-        walk(prefix, file -> {
+        walk(prefix, from, file -> {
             if (!PART.matcher(file.name).matches()) {
-                FileTime modified = file.attributes.lastModifiedTime();
-                listing.accept(new Item(file.name, file.attributes.size(), modified.toInstant(), modified.toString()));
+                Instant modified = file.attributes.lastModifiedTime().toInstant();
+                listing.accept(new Item(file.name, file.attributes.size(), modified, file.version));
             }
         });
     }
 
-    private void walk(String prefix, Visitor visitor) throws IOException {
+    private void walk(String prefix, String from, Visitor visitor) throws IOException {
         requireRoot();
-        walk(prefix, root.resolve(prefix), new HashSet<>(), visitor);
+        walk(prefix, from, root.resolve(prefix), new HashSet<>(), visitor);
         requireRoot(); // or the rest has only seemed to be deleted
     }
 
     /** @param above the directories on the way here, to which a symbolic link may lead back */
-    private void walk(String prefix, Path directory, Set<Path> above, Visitor visitor) throws IOException {
+    private void walk(String prefix, String from, Path directory, Set<Path> above, Visitor visitor) throws IOException {
         Path real;
         List<Entry> entries;
         try {
             real = directory.toRealPath();
-            entries = entries(prefix, directory);
+            entries = entries(prefix, from, directory);
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException e) {
@@ -229,7 +236,7 @@ public final class DirectoryBucket implements Bucket {
             if (entry.attributes.isRegularFile()) {
                 visitor.visit(entry);
             } else if (entry.attributes.isDirectory() && !isForeign(prefix, entry.path)) {
-                walk(entry.name, entry.path, above, visitor);
+                walk(entry.name, from, entry.path, above, visitor);
             }
         }
         above.remove(real);
@@ -255,13 +262,15 @@ public final class DirectoryBucket implements Bucket {
         }
     }
 
-    private static List<Entry> entries(String prefix, Path directory) throws IOException {
+    private static List<Entry> entries(String prefix, String from, Path directory) throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (Path child : Disk.list(directory)) {
             try {
                 BasicFileAttributes attributes = Files.readAttributes(child, BasicFileAttributes.class);
                 String name = prefix + child.getFileName() + (attributes.isDirectory() ? "/" : "");
-                entries.add(new Entry(name, child, attributes));
+                if (name.compareTo(from) >= 0 || from.startsWith(name)) {
+                    entries.add(new Entry(name, child, attributes, version(child)));
+                }
             } catch (NoSuchFileException e) {
                 // deleted or renamed meanwhile
             }
@@ -286,7 +295,7 @@ public final class DirectoryBucket implements Bucket {
     @Override
     public void deleteAbandoned(String prefix) throws IOException {
         Instant limit = Instant.now().minus(ABANDONED_AFTER);
-        walk(prefix, file -> {
+        walk(prefix, "", file -> {
             if (PART.matcher(file.name).matches()
                     && file.attributes.lastModifiedTime().toInstant().isBefore(limit)) {
                 delete(file.name);

@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.sts.StsClient;
 
@@ -51,17 +54,18 @@ public final class S3Bucket implements Bucket {
     private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(3);
 
     private final S3Location location;
-    private final Duration timeout;
+    private final @Nullable String encryption;
+    private final @Nullable String kmsKeyId;
     private final long partBytes;
     private final S3Transport transport;
-    private final S3Client client;
+    private final S3Retries retries;
     private final S3Failures failures;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    @FunctionalInterface
-    private interface Call<T> {
-        T run() throws IOException;
-    }
+    /** Signs for the region in lower case. It replaces the client if a listing shows that the server accepts only that. */
+    private final S3Client lowerCase;
+
+    private volatile S3Client client;
 
     /** Checks the options, and sends nothing yet. */
     public static Bucket open(S3Location location, S3Options options) throws BucketException {
@@ -71,21 +75,24 @@ public final class S3Bucket implements Bucket {
     /** @param timeout for how long a request may make no progress */
     S3Bucket(S3Location location, S3Options options, Duration timeout, long partBytes) throws BucketException {
         this.location = location;
-        this.timeout = timeout;
         this.partBytes = partBytes;
         AwsSettings settings = new AwsSettings(options);
         Region region = settings.region();
+        Region lower = Region.of(region.id().toLowerCase(Locale.ROOT));
+        encryption = settings.encryption();
+        kmsKeyId = options.kmsKeyId();
         URI endpoint = settings.endpoint();
-        S3Transport http = new S3Transport(settings.tls(), timeout);
+        S3Transport http = new S3Transport(settings.tls(), new S3Proxy(settings), timeout);
         S3Credentials credentials = new S3Credentials(
                 settings,
                 options.usesInstanceRole(),
-                () -> configure(StsClient.builder(), region, settings.tokenEndpoint())
+                http,
+                () -> configure(StsClient.builder(), lower, settings.tokenEndpoint())
                         .httpClient(http)
                         .credentialsProvider(AnonymousCredentialsProvider.create())
                         .build());
         transport = http;
-        client = configure(S3Client.builder(), region, endpoint)
+        Function<Region, S3Client> connect = signed -> configure(S3Client.builder(), signed, endpoint)
                 .httpClient(http)
                 .credentialsProvider(credentials)
                 .forcePathStyle(Objects.requireNonNullElse(options.isPathStyle(), endpoint != null))
@@ -94,8 +101,11 @@ public final class S3Bucket implements Bucket {
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .build();
+        lowerCase = connect.apply(lower);
+        client = lower.equals(region) ? lowerCase : connect.apply(region);
         String server = endpoint == null ? "AWS in " + region.id() : endpoint.toString();
         failures = new S3Failures(location, server, region.id(), credentials, http);
+        retries = new S3Retries(failures, options.maxOutage());
     }
 
     /** Leaves nothing for the SDK to discover: it would ask the instance's metadata service for the region and the defaults. */
@@ -109,22 +119,21 @@ public final class S3Bucket implements Bucket {
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
     }
 
-    private <T> T call(Action action, String name, Call<T> call) throws BucketException {
-        try {
-            return call.run();
-        } catch (IOException | RuntimeException e) { // the SDK has several kinds for a response that it cannot parse
-            throw failures.of(action, name, e);
-        }
-    }
-
     @Override
     public String put(String name, Path file) throws IOException {
         try (FileChannel source = FilePart.open(file)) {
             List<FilePart> parts = new FilePart(source, 0, source.size()).split(partBytes);
-            return requireTag(name, parts.size() == 1 ? putWhole(name, parts.get(0)) : putParts(name, parts));
+            return version(
+                    requireTag(name, parts.size() == 1 ? putWhole(name, parts.get(0)) : putParts(name, parts)), null);
         } catch (IOException | RuntimeException e) {
             throw failures.of(Action.WRITE, name, e);
         }
+    }
+
+    /** Stores differ in where they quote a tag. A transition keeps the tag, but these classes cannot be read. */
+    private static String version(@Nullable String entityTag, @Nullable String storageClass) {
+        boolean isCold = "GLACIER".equals(storageClass) || "DEEP_ARCHIVE".equals(storageClass);
+        return String.valueOf(entityTag).replace("\"", "") + (isCold ? " " + storageClass : "");
     }
 
     /** A web server may respond with 200 to anything. */
@@ -141,6 +150,8 @@ public final class S3Bucket implements Bucket {
             return client.putObject(
                             put -> put.bucket(location.bucket())
                                     .key(location.key(name))
+                                    .serverSideEncryption(encryption)
+                                    .ssekmsKeyId(kmsKeyId)
                                     .contentMD5(md5),
                             body(whole))
                     .eTag();
@@ -161,18 +172,9 @@ public final class S3Bucket implements Bucket {
             List<CompletedPart> done = new ArrayList<>();
             for (FilePart part : parts) {
                 int number = done.size() + 1;
-                String md5 = part.md5();
-                String tag = client.uploadPart(
-                                put -> put.bucket(location.bucket())
-                                        .key(key)
-                                        .uploadId(upload)
-                                        .partNumber(number)
-                                        .contentMD5(md5),
-                                body(part))
-                        .eTag();
                 done.add(CompletedPart.builder()
                         .partNumber(number)
-                        .eTag(requireTag(name, tag))
+                        .eTag(requireTag(name, putPart(key, upload, number, part)))
                         .build());
             }
             return client.completeMultipartUpload(complete -> complete.bucket(location.bucket())
@@ -182,6 +184,25 @@ public final class S3Bucket implements Bucket {
                     .eTag();
         } catch (IOException | RuntimeException e) {
             abort(name, upload);
+            throw failures.of(Action.WRITE_PARTS, name, e);
+        }
+    }
+
+    private @Nullable String putPart(String key, String upload, int number, FilePart part) throws IOException {
+        String md5 = part.md5();
+        try {
+            return client.uploadPart(
+                            put -> put.bucket(location.bucket())
+                                    .key(key)
+                                    .uploadId(upload)
+                                    .partNumber(number)
+                                    .contentMD5(md5),
+                            body(part))
+                    .eTag();
+        } catch (RuntimeException e) {
+            if (S3Failures.isCutOff(e) && part.length() > 1) { // as in putWhole; the upload is aborted in any case
+                putPart(key, upload, number, new FilePart(part.file(), 0, 1));
+            }
             throw e;
         }
     }
@@ -191,8 +212,10 @@ public final class S3Bucket implements Bucket {
     }
 
     private String begin(String name) throws BucketException {
-        String upload = client.createMultipartUpload(
-                        create -> create.bucket(location.bucket()).key(location.key(name)))
+        String upload = client.createMultipartUpload(create -> create.bucket(location.bucket())
+                        .key(location.key(name))
+                        .serverSideEncryption(encryption)
+                        .ssekmsKeyId(kmsKeyId))
                 .uploadId();
         return requireTag(name, upload);
     }
@@ -216,7 +239,19 @@ public final class S3Bucket implements Bucket {
 
     @Override
     public InputStream get(String name) throws IOException {
-        return call(Action.READ, name, () -> new S3Download(client, failures, name, timeout.dividedBy(10)));
+        return retries.call(Action.READ, name, () -> new S3Download(client, failures, name, retries));
+    }
+
+    @Override
+    public void probe(String name) throws IOException {
+        try (InputStream in = client.getObject(
+                get -> get.bucket(location.bucket()).key(location.key(name)).range("bytes=0-0"))) {
+            in.read();
+        } catch (IOException | RuntimeException e) {
+            if (!(e instanceof S3Exception response && response.statusCode() == 416)) { // an empty object
+                throw failures.of(Action.READ, name, e);
+            }
+        }
     }
 
     @Override
@@ -224,10 +259,10 @@ public final class S3Bucket implements Bucket {
         ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
                 .bucket(location.bucket())
                 .prefix(location.key(prefix))
-                .startAfter(from.isEmpty() ? null : location.key(from));
+                .startAfter(marker(prefix, from));
         String token = null;
         while (true) {
-            ListObjectsV2Response page = call(Action.LIST, prefix, () -> client.listObjectsV2(request.build()));
+            ListObjectsV2Response page = retries.call(Action.LIST, prefix, () -> page(request.build()));
             boolean hasMore = Objects.equals(page.isTruncated(), true);
             String next = page.nextContinuationToken();
             if ((page.isTruncated() == null && page.name() == null)
@@ -241,14 +276,42 @@ public final class S3Bucket implements Bucket {
                             key.substring(location.prefix().length()),
                             object.size(),
                             Objects.requireNonNullElse(object.lastModified(), Instant.EPOCH),
-                            String.valueOf(object.eTag())));
+                            version(object.eTag(), object.storageClassAsString())));
                 }
             }
             if (!hasMore) {
                 return;
             }
             token = next;
-            request.continuationToken(token);
+            request.continuationToken(token).startAfter(null);
+        }
+    }
+
+    /** A key just before a name. SeaweedFS skips a directory that the marker names, and may list nothing for one outside the prefix. */
+    private @Nullable String marker(String prefix, String from) {
+        int last = from.length() - (from.endsWith("/") ? 2 : 1);
+        if (!from.startsWith(prefix) || last < prefix.length()) {
+            return null;
+        }
+        char before = (char) (from.charAt(last) - 1);
+        return location.key(from.substring(0, last) + (before == '/' ? '.' : before) + "~");
+    }
+
+    private ListObjectsV2Response page(ListObjectsV2Request request) {
+        S3Client tried = client;
+        try {
+            return tried.listObjectsV2(request);
+        } catch (S3Exception e) {
+            if (tried.equals(lowerCase) || !S3Failures.isRefusal(e)) {
+                throw e;
+            }
+            try {
+                ListObjectsV2Response page = lowerCase.listObjectsV2(request);
+                client = lowerCase;
+                return page;
+            } catch (S3Exception second) {
+                throw S3Failures.isRefusal(second) ? e : second;
+            }
         }
     }
 

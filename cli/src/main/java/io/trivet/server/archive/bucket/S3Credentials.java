@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -30,6 +31,7 @@ final class S3Credentials implements AwsCredentialsProvider {
     private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
 
     private final String source;
+    private final Supplier<String> via;
     private final AwsCredentialsProvider provider;
     private volatile List<String> secrets = List.of();
     private volatile String webToken = "";
@@ -40,7 +42,9 @@ final class S3Credentials implements AwsCredentialsProvider {
         StsClient connect() throws BucketException;
     }
 
-    S3Credentials(AwsSettings settings, boolean usesInstanceRole, TokenService tokens) throws BucketException {
+    S3Credentials(AwsSettings settings, boolean usesInstanceRole, S3Transport http, TokenService tokens)
+            throws BucketException {
+        via = usesInstanceRole ? () -> "" : http::via;
         String keyId = settings.variable(KEY_ID);
         String secret = settings.variable(SECRET);
         String tokenFile = settings.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
@@ -147,7 +151,9 @@ final class S3Credentials implements AwsCredentialsProvider {
             if (described == null) {
                 Kind kind = S3Failures.isRefusal(e) ? Kind.REFUSED : Kind.UNAVAILABLE;
                 described = new BucketException(
-                        kind, "cannot get credentials from " + source + ": " + quote(S3Failures.text(e)), null);
+                        kind,
+                        "cannot get credentials from " + source + via.get() + ": " + quote(S3Failures.text(e)),
+                        null);
             }
             throw new UncheckedIOException(described);
         }

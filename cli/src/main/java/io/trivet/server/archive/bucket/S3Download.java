@@ -1,6 +1,5 @@
 package io.trivet.server.archive.bucket;
 
-import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.server.archive.bucket.S3Failures.Action;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,24 +12,20 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** An object's bytes. When the connection breaks, it requests the rest of the same object. For one thread. */
 final class S3Download extends BlockStream {
-    /** Without a byte between them. The first follows at once, since a server closes the connection of a slow reader. */
-    private static final int MAX_RESUMES = 5;
-
     private final S3Client client;
     private final S3Failures failures;
     private final String name;
-    private final Duration pause;
+    private final S3Retries retries;
     private final GetObjectResponse first;
     private ResponseInputStream<GetObjectResponse> body;
     private long position;
     private boolean isClosed;
 
-    /** @param pause before the second resume; it grows with each further one */
-    S3Download(S3Client client, S3Failures failures, String name, Duration pause) {
+    S3Download(S3Client client, S3Failures failures, String name, S3Retries retries) {
         this.client = client;
         this.failures = failures;
         this.name = name;
-        this.pause = pause;
+        this.retries = retries;
         this.body = send(request());
         this.first = body.response();
     }
@@ -49,26 +44,10 @@ final class S3Download extends BlockStream {
         if (isClosed) {
             throw failures.of(Action.READ, name, new IOException("the stream is closed"));
         }
-        for (int resumes = 0; ; resumes++) {
-            try {
-                if (resumes > 0) {
-                    Thread.sleep(pause.toMillis() * (resumes - 1));
-                    resume();
-                }
-                return readBody(bytes, offset, length);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw failures.of(Action.READ, name, e);
-            } catch (IOException | RuntimeException e) {
-                BucketException failure = failures.of(Action.READ, name, e);
-                if (resumes == MAX_RESUMES
-                        || failure.kind() != Kind.UNAVAILABLE
-                        || failures.transport().isStopped()) {
-                    close();
-                    throw failure;
-                }
-                body.abort();
-            }
+        try {
+            return readBody(bytes, offset, length);
+        } catch (IOException | RuntimeException e) { // also without an outage: a server disconnects a slow reader
+            return retries.call(Action.READ, name, () -> resume(bytes, offset, length));
         }
     }
 
@@ -85,7 +64,8 @@ final class S3Download extends BlockStream {
         return count;
     }
 
-    private void resume() throws IOException {
+    private int resume(byte[] bytes, int offset, int length) throws IOException {
+        close(); // until the new body is at the position
         body = send(request().range("bytes=" + position + "-").ifMatch(first.eTag()));
         String range = body.response().contentRange();
         if (range == null) { // a proxy has ignored the range
@@ -93,6 +73,8 @@ final class S3Download extends BlockStream {
         } else if (!range.startsWith("bytes " + position + "-")) {
             throw new IOException("the response has another range");
         }
+        isClosed = false;
+        return readBody(bytes, offset, length);
     }
 
     @Override

@@ -10,6 +10,8 @@ import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -19,9 +21,10 @@ import software.amazon.awssdk.core.exception.SdkException;
 /**
  * Turns the SDK's failures into sentences that name the cause and the cure. The results have no cause, whose message might quote a secret.
  *
- * @param server the endpoint, for messages
+ * @param endpoint for messages
  */
-record S3Failures(S3Location location, String server, String region, S3Credentials credentials, S3Transport transport) {
+record S3Failures(
+        S3Location location, String endpoint, String region, S3Credentials credentials, S3Transport transport) {
     /** Codes of a status below 500 that may pass. */
     private static final Set<String> PASSING = Set.of(
             "RequestTimeout",
@@ -33,13 +36,17 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
             "OperationAborted",
             "IDPCommunicationError",
             "Throttling",
+            "KMS.ThrottlingException",
             "QuotaExceeded",
             "XMinioAdminBucketQuotaExceeded");
 
+    private static final Pattern KMS_ACTION = Pattern.compile("kms:(Decrypt|GenerateDataKey)");
+
     /** What a call does, and the permission that it needs. */
     enum Action {
-        WRITE("write", "s3:PutObject"),
-        READ("read", "s3:GetObject"),
+        WRITE("write", "s3:PutObject, and the --s3-sse and --s3-sse-kms-key-id that the bucket's policy may demand"),
+        WRITE_PARTS("write", "kms:Decrypt with SSE-KMS, since an upload above 32 MiB is a multipart upload"),
+        READ("read", "s3:GetObject, and kms:Decrypt with SSE-KMS"),
         LIST("list", "s3:ListBucket"),
         DELETE("delete", "s3:DeleteObject, and a bucket that is not write-once"),
         CLEAN("delete the abandoned uploads of", "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload");
@@ -54,6 +61,16 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
     }
 
     private record Cause(Kind kind, String text) {}
+
+    private String server() {
+        return endpoint + transport.via();
+    }
+
+    /** A proxy responds with 503 to a wrong host name, but without S3's error code. */
+    boolean isFromServer(Exception failure) {
+        return failure instanceof AwsServiceException response
+                && (transport.route() == null || !code(response).isEmpty());
+    }
 
     BucketException of(Action action, String name, Exception failure) {
         BucketException described = cause(failure, BucketException.class);
@@ -80,7 +97,7 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
 
     private Cause notS3(String how) {
         return refused(
-                server + " is not an S3 server, it responds " + how + "; check the scheme and port of --s3-endpoint");
+                server() + " is not an S3 server, it responds " + how + "; check the scheme and port of --s3-endpoint");
     }
 
     private BucketException sentence(Action action, String name, Cause cause) {
@@ -92,38 +109,48 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
         int status = response.statusCode();
         String code = code(response);
         String actualRegion = header(response, "x-amz-bucket-region");
-        if (status < 403 && !actualRegion.isEmpty() && !actualRegion.equals(region)) {
+        if (status < 403 && !actualRegion.isEmpty() && !actualRegion.equalsIgnoreCase(region)) {
             String name = credentials.quote(actualRegion);
             return refused("the bucket is in the region " + name + ", not " + region + "; give --s3-region " + name);
         } else if (status / 100 == 3) {
-            return refused(server + " redirects elsewhere, which is not followed; check --s3-endpoint and --s3-region");
+            return refused(
+                    server() + " redirects elsewhere, which is not followed; check --s3-endpoint and --s3-region");
         }
         String said = " (" + credentials.quote(text(response)) + ")";
-        return switch (code) {
+        if (status == 403 && !isFromServer(response)) {
+            return refused("access to " + server() + " is denied" + said);
+        }
+        return switch (status == 403 && code.isEmpty() && action == Action.READ ? "AccessDenied" : code) {
             case "NoSuchBucket" ->
-                refused(server + " has no bucket " + location.bucket() + "; check its name, or create it");
-            case "InvalidAccessKeyId" -> refused(server + " does not know the access key ID of " + credentials);
+                refused(server() + " has no bucket " + location.bucket() + "; check its name, or create it");
+            case "InvalidAccessKeyId" -> refused(server() + " does not know the access key ID of " + credentials);
             case "SignatureDoesNotMatch" ->
                 refused("the secret access key of " + credentials + " is wrong, or a proxy changes the requests to "
-                        + server);
+                        + server());
             case "ExpiredToken", "TokenRefreshRequired" ->
                 refused("the credentials of " + credentials + " have expired; renew them");
             case "InvalidToken", "InvalidTokenId" -> refused("the session token of " + credentials + " is invalid");
             case "RequestTimeTooSkewed" ->
-                refused("the clocks of this machine and " + server + " differ too much; synchronize them");
+                refused("the clocks of this machine and " + server() + " differ too much; synchronize them");
             case "AuthorizationHeaderMalformed",
                     "IllegalLocationConstraintException",
                     "InvalidRegion",
                     "InvalidRegionName" ->
-                refused(server + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
-            case "AccessDenied" ->
-                refused("access is denied to the credentials of " + credentials + "; this needs " + action.needs
-                        + said);
+                refused(server() + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
+            case "InvalidObjectState" ->
+                refused("it is in Glacier or an archive tier; restore it, and check the bucket's lifecycle rules");
+            case "AccessDenied" -> {
+                Matcher named = KMS_ACTION.matcher(text(response));
+                yield refused("access is denied to the credentials of " + credentials + "; this needs "
+                        + (named.find() ? named.group() + " on the KMS key" : action.needs) + said);
+            }
             default -> {
                 if (!isRefusal(response)) {
-                    yield new Cause(Kind.UNAVAILABLE, server + " has failed" + said);
+                    yield new Cause(Kind.UNAVAILABLE, server() + " has failed" + said);
                 }
-                yield code.isEmpty() ? notS3("with the HTTP status " + status) : refused(server + " refuses it" + said);
+                yield code.isEmpty()
+                        ? notS3("with the HTTP status " + status)
+                        : refused(server() + " refuses it" + said);
             }
         };
     }
@@ -135,10 +162,12 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
         String reason;
         if (tls != null && certificate != null) {
             String problem = TlsProblem.of(tls);
-            return refused(server + " is not trusted: " + problem
+            return refused(server() + " is not trusted: " + problem
                     + (problem.equals(TlsProblem.UNKNOWN_CA) ? "; give that CA with --s3-ca" : ""));
         } else if (tls != null && text.matches(".*([Uu]nrecognized SSL message|plaintext connection).*")) {
-            return refused(server + " does not speak TLS; if that is intended, begin the endpoint with http://");
+            return refused(server() + " does not speak TLS; if that is intended, begin the endpoint with http://");
+        } else if (text.matches("Tunnel failed, got: 40[13]")) {
+            return refused("access to " + server() + " is denied (" + text + ")");
         } else if (text.contains("Invalid status line")) {
             return notS3("without plain HTTP");
         } else if (cause(failure, UnresolvedAddressException.class) != null) {
@@ -152,11 +181,15 @@ record S3Failures(S3Location location, String server, String region, S3Credentia
         } else if (failure instanceof SdkException && text.matches("(?i).*(XML|unmarshall|ParseError).*")) {
             return notS3("with something other than XML");
         } else if (cause(failure, IOException.class) != null) {
-            return new Cause(Kind.UNAVAILABLE, "the transfer with " + server + " has failed (" + text + ")");
+            return new Cause(Kind.UNAVAILABLE, "the transfer with " + server() + " has failed (" + text + ")");
         } else {
             reason = "cannot be used (" + text + ")";
         }
-        return new Cause(Kind.UNAVAILABLE, server + " " + reason);
+        boolean isFirstHop =
+                cause(failure, ConnectException.class) != null && cause(failure, HttpTimeoutException.class) == null;
+        return new Cause(
+                Kind.UNAVAILABLE,
+                (isFirstHop ? Objects.toString(transport.route(), endpoint) : server()) + " " + reason);
     }
 
     private static Cause refused(String text) {

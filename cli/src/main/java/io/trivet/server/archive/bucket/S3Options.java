@@ -1,6 +1,7 @@
 package io.trivet.server.archive.bucket;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the CAs to trust; null for those of the JVM
  * @param isPathStyle whether the bucket is in the path rather than in the host name; if null, it is with a configured endpoint
  * @param usesInstanceRole whether the credentials come from the metadata service of the machine or container
+ * @param encryption the server-side encryption of uploads; if null, SSE-KMS with a key, or else the bucket's default
+ * @param maxOutage for how long a failing read or listing is repeated
  */
 public record S3Options(
         @Nullable String endpoint,
@@ -17,6 +20,9 @@ public record S3Options(
         @Nullable Path authorities,
         @Nullable Boolean isPathStyle,
         boolean usesInstanceRole,
+        @Nullable String encryption,
+        @Nullable String kmsKeyId,
+        Duration maxOutage,
         Map<String, String> environment) {
     /** Without the environment, which has secrets. */
     @Override

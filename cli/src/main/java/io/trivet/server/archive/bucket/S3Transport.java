@@ -1,8 +1,10 @@
 package io.trivet.server.archive.bucket;
 
+import io.trivet.server.archive.bucket.S3Proxy.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
@@ -15,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -51,21 +54,36 @@ final class S3Transport implements SdkHttpClient {
 
     private final HttpClient client;
     private final Duration timeout;
+    private final S3Proxy proxy;
+    private volatile @Nullable Route route;
     private volatile boolean isClosed;
 
-    S3Transport(SSLContext tls, Duration timeout) {
+    S3Transport(SSLContext tls, S3Proxy proxy, Duration timeout) {
         this.client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(CONNECT_TIMEOUT)
                 .sslContext(tls)
+                .proxy(proxy)
                 .build();
+        this.proxy = proxy;
         this.timeout = timeout;
     }
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
         return new Exchange(request);
+    }
+
+    /** The proxy of the latest request, for messages. */
+    @Nullable Route route() {
+        return route;
+    }
+
+    /** Empty without a proxy. */
+    String via() {
+        Route latest = route;
+        return latest == null ? "" : " via " + latest;
     }
 
     /** Whether this thread's calls can only fail. */
@@ -110,7 +128,14 @@ final class S3Transport implements SdkHttpClient {
                 pending.cancel(true); // closes the connection
                 throw e;
             }
-            response.body().subscribe(body);
+            if (response.body() != null) { // null if a proxy refuses the tunnel
+                response.body().subscribe(body);
+            }
+            if (response.statusCode() == 407) {
+                body.close();
+                throw AwsSettings.refused(Objects.toString(route, "a proxy")
+                        + " requires a valid user and password; give them in its URL");
+            }
             return HttpExecuteResponse.builder()
                     .response(SdkHttpResponse.builder()
                             .statusCode(response.statusCode())
@@ -128,13 +153,20 @@ final class S3Transport implements SdkHttpClient {
                     ? BodyPublishers.noBody()
                     : BodyPublishers.fromPublisher(
                             BodyPublishers.ofInputStream(() -> counted(content.newStream())), length);
+            // The JDK would send an empty path to a proxy.
+            URI url = URI.create(head.getUri().toString().replaceFirst("^\\w+://[^/?]++(?!/)", "$0/"));
             HttpRequest.Builder builder =
-                    HttpRequest.newBuilder(head.getUri()).method(head.method().name(), body);
+                    HttpRequest.newBuilder(url).method(head.method().name(), body);
             head.forEachHeader((name, values) -> {
                 if (!SET_BY_CLIENT.contains(name.toLowerCase(Locale.ROOT))) {
                     values.forEach(value -> builder.header(name, value));
                 }
             });
+            Route chosen = proxy.route(url);
+            route = chosen;
+            if (chosen != null && chosen.authorization() != null) { // bin/trivet allows it for CONNECT too
+                builder.header("Proxy-Authorization", chosen.authorization());
+            }
             return builder.build();
         }
 

@@ -9,6 +9,7 @@ import io.trivet.server.archive.bucket.S3Options;
 import io.trivet.server.cli.process.Decoding;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,8 @@ import picocli.CommandLine.TypeConversionException;
 final class BucketOptions {
     /** Also the {@code remote:path} of rclone and the {@code user@host:path} of scp. */
     private static final Pattern SCHEME = Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.@_-]*):(.*)");
+
+    private static final Duration MAX_OUTAGE = Duration.ofMinutes(2);
 
     @Parameters(index = "0", paramLabel = "URL", description = "the archive: s3://BUCKET/PREFIX, or a directory")
     private String url = "";
@@ -52,24 +55,42 @@ final class BucketOptions {
                     + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a web identity or ~/.aws/credentials")
     private boolean usesInstanceRole;
 
+    @Option(
+            names = "--s3-sse",
+            paramLabel = "TYPE",
+            description = "the server-side encryption of uploads: AES256, aws:kms or aws:kms:dsse")
+    private @Nullable String encryption;
+
+    @Option(names = "--s3-sse-kms-key-id", paramLabel = "KEY", description = "the KMS key of uploads; implies aws:kms")
+    private @Nullable String kmsKeyId;
+
     /** For reading. A directory must exist. */
     Bucket open() throws BucketException {
-        return isS3() ? s3() : DirectoryBucket.open(directory());
+        return isS3() ? s3(MAX_OUTAGE) : DirectoryBucket.open(directory());
     }
 
-    /** For writing. A missing directory is created. */
+    /** For the archiver, which has its own backoff. A missing directory is created. */
     Bucket create() throws BucketException {
-        return isS3() ? s3() : DirectoryBucket.create(directory());
+        return isS3() ? s3(Duration.ZERO) : DirectoryBucket.create(directory());
     }
 
     private boolean isS3() {
         return url.strip().toLowerCase(Locale.ROOT).startsWith("s3:/");
     }
 
-    private Bucket s3() throws BucketException {
+    private Bucket s3(Duration maxOutage) throws BucketException {
         return S3Bucket.open(
                 S3Location.parse(url.strip().substring("s3:".length())),
-                new S3Options(endpoint, region, authorities, isPathStyle, usesInstanceRole, System.getenv()));
+                new S3Options(
+                        endpoint,
+                        region,
+                        authorities,
+                        isPathStyle,
+                        usesInstanceRole,
+                        encryption,
+                        kmsKeyId,
+                        maxOutage,
+                        System.getenv()));
     }
 
     /** What was meant for a server must not become a directory. No message repeats such a URL, which may have credentials. */
@@ -88,6 +109,8 @@ final class BucketOptions {
                 || region != null
                 || authorities != null
                 || isPathStyle != null
+                || encryption != null
+                || kmsKeyId != null
                 || usesInstanceRole) {
             throw refused("is a directory, but there are options for S3; a bucket begins with s3://");
         } else if (text.startsWith("~")) {

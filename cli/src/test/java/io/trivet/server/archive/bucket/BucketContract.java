@@ -1,16 +1,22 @@
 package io.trivet.server.archive.bucket;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.archive.bucket.Bucket.Item;
 import io.trivet.server.archive.bucket.BucketException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,13 +51,14 @@ abstract class BucketContract {
         for (int size : new int[] {0, 1, (11 << 20) + 1}) {
             String name = size + "/base/1.2-r3 ä+%.age";
             put(name, size);
-            put(name, size);
+            String version = bucket.put(name, file(size));
+            bucket.probe(name);
             try (InputStream in = bucket.get(name)) {
                 assertArrayEquals(bytes(size), in.readAllBytes());
             }
-            List<String> listed = new ArrayList<>();
-            bucket.list(size + "/", item -> listed.add(item.name() + " " + item.bytes()));
-            assertEquals(List.of(name + " " + size), listed);
+            Item item = only(size + "/");
+            assertEquals(new Item(name, size, item.modified(), version), item);
+            assertEquals(0, Duration.between(item.modified(), Instant.now()).toHours());
         }
     }
 
@@ -66,6 +73,35 @@ abstract class BucketContract {
         assertEquals(List.of("B", "a/base/x", "a/log/10/x", "a/log/2/x", "ab/x", "b/2"), names(bucket, ""));
         assertEquals(List.of("a/base/x", "a/log/10/x", "a/log/2/x"), names(bucket, "a/"));
         assertEquals(List.of(), names(bucket, "none/"));
+    }
+
+    @Test
+    void when_anObjectIsRewritten_then_itsVersionChanges() throws IOException {
+        String version = bucket.put("a/b", file(1));
+        bucket.put("a/b", Files.writeString(folder.resolve("other"), "x"));
+        assertNotEquals(version, only("a/").version());
+    }
+
+    @Test
+    void when_aListingHasAStart_then_itHasAllLaterNames_andNoEarlierDays() throws IOException {
+        List<String> all = new ArrayList<>();
+        for (String day : List.of("2026-12-09", "2026-12-10", "2026-12-21", "2026-12-30", "2026-12-31", "2027-01-02")) {
+            all.addAll(List.of("t/log/" + day + "/0", "t/log/" + day + "/1"));
+        }
+        for (String name : all) {
+            put(name, 1);
+        }
+        put("t/base/0", 1);
+        put("u/log/2026-12-31/0", 1);
+        List<String> starts =
+                new ArrayList<>(List.of("a", "t/base/0", "t/log", "t/log/", "t/log/0", "t/log/2026-12-30/"));
+        starts.addAll(all);
+        LocalDate.of(2026, 12, 8).datesUntil(LocalDate.of(2027, 1, 4)).forEach(day -> starts.add("t/log/" + day));
+        assertAll(starts.stream()
+                .map(from -> () -> assertEquals(
+                        all.stream().filter(name -> name.compareTo(from) >= 0).toList(),
+                        names(bucket, "t/log/", from),
+                        from)));
     }
 
     @Test
@@ -90,6 +126,7 @@ abstract class BucketContract {
     @Test
     void when_anObjectIsMissing_then_onlyReadingFails() throws IOException {
         assertFails(Kind.MISSING, bucket + "/a/b is missing", () -> bucket.get("a/b"));
+        assertFails(Kind.MISSING, bucket + "/a/b is missing", () -> bucket.probe("a/b"));
         bucket.delete("a/b");
         bucket.deleteAbandoned("");
     }
@@ -118,6 +155,13 @@ abstract class BucketContract {
         bucket.put(name, file(size));
     }
 
+    Item only(String prefix) throws IOException {
+        List<Item> items = new ArrayList<>();
+        bucket.list(prefix, items::add);
+        assertEquals(1, items.size());
+        return items.get(0);
+    }
+
     Path file(int size) throws IOException {
         return Files.write(folder.resolve("source"), bytes(size));
     }
@@ -129,8 +173,12 @@ abstract class BucketContract {
     }
 
     static List<String> names(Bucket bucket, String prefix) throws IOException {
+        return names(bucket, prefix, "");
+    }
+
+    static List<String> names(Bucket bucket, String prefix, String from) throws IOException {
         List<String> names = new ArrayList<>();
-        bucket.list(prefix, item -> names.add(item.name()));
+        bucket.list(prefix, from, item -> names.add(item.name()));
         return names;
     }
 

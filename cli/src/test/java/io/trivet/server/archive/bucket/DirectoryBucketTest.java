@@ -2,6 +2,8 @@ package io.trivet.server.archive.bucket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.bucket.BucketException.Kind;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +65,22 @@ class DirectoryBucketTest extends BucketContract {
             put(name, 1);
         }
         assertEquals(names, names(bucket, ""));
+    }
+
+    @Test
+    void when_permissionsChange_then_theVersionChanges() throws IOException {
+        String version = bucket.put("a/b", file(1));
+        Files.setPosixFilePermissions(path("a/b"), Set.of());
+        assertNotEquals(version, only("a/").version());
+    }
+
+    @Test
+    void when_aListingHasAStart_then_earlierDirectoriesAreNotRead() throws IOException {
+        put("log/1/a", 1);
+        put("log/2/a", 1);
+        Files.createSymbolicLink(path("log/1/loop"), path("log/1/loop"));
+        assertThrows(BucketException.class, () -> names(bucket, "log/"));
+        assertEquals(List.of("log/2/a"), names(bucket, "log/", "log/2"));
     }
 
     @Test

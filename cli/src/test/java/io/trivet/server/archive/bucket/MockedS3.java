@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** For tests of {@link S3Bucket} against a {@link MockS3}. Their environment always names an endpoint on the loopback address. */
+/** For tests of {@link S3Bucket} against a {@link MockS3}. Their environment always names an endpoint or proxy on the loopback address. */
 abstract class MockedS3 {
     static final String SECRET = "very/secret+key";
     static final String TOKEN = "very-secret-token";
@@ -22,6 +22,9 @@ abstract class MockedS3 {
     Path folder;
 
     MockS3 server;
+    String encryption;
+    String kmsKeyId;
+    Duration maxOutage = Duration.ZERO;
 
     @BeforeEach
     void start() throws IOException {
@@ -43,7 +46,7 @@ abstract class MockedS3 {
     }
 
     Bucket open(Duration timeout, int partBytes) throws IOException {
-        S3Options options = new S3Options(null, null, null, null, false, environment);
+        S3Options options = new S3Options(null, null, null, null, false, encryption, kmsKeyId, maxOutage, environment);
         return new S3Bucket(S3Location.parse("bucket/p"), options, timeout, partBytes);
     }
 

@@ -12,15 +12,19 @@ import io.trivet.server.archive.bucket.BucketException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.core.SdkSystemSetting;
 
 /** Where settings and credentials come from. The SDK's metadata service is a mock, and it is told to discover its defaults there. */
@@ -71,7 +75,7 @@ class S3CredentialsTest extends MockedS3 {
         list();
         assertEquals(List.of(), metadata.requests);
 
-        S3Options options = new S3Options(null, null, null, null, true, environment);
+        S3Options options = new S3Options(null, null, null, null, true, null, null, Duration.ZERO, environment);
         try (Bucket bucket = S3Bucket.open(S3Location.parse("bucket"), options)) {
             names(bucket, "");
         }
@@ -94,6 +98,39 @@ class S3CredentialsTest extends MockedS3 {
         environment.put("AWS_REGION", "auto");
         list();
         assertEquals(List.of("OLD eu-north-1", "NEW eu-north-1", "ENV auto"), signers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RegionOne, RegionOne, 2", "DC_1, DC_1, 2", "EU-CENTRAL-1, eu-central-1, 3", "Auto, auto, 3"})
+    void when_aRegionHasCapitals_then_itIsSentAsTyped_orElseInLowerCase(String typed, String accepted, int requests)
+            throws IOException {
+        environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "KEY", "AWS_SECRET_ACCESS_KEY", "s", "AWS_REGION", typed));
+        server.handle(exchange -> {
+            boolean isRight =
+                    exchange.getRequestHeaders().getFirst("Authorization").contains("/" + accepted + "/");
+            respond(
+                    exchange,
+                    isRight ? 200 : 400,
+                    isRight ? MockS3.EMPTY_LIST : MockS3.error("AuthorizationHeaderMalformed", ""));
+        });
+        try (Bucket bucket = open()) {
+            names(bucket, "");
+            bucket.probe("a");
+        }
+        assertEquals(requests, server.requests.size());
+        environment.put("AWS_REGION", "Other");
+        assertRefused("rejects the region Other");
+    }
+
+    @Test
+    void when_theServerIsAws_then_theRegionIsInLowerCase() throws IOException {
+        environment.remove("AWS_ENDPOINT_URL");
+        environment.put("AWS_REGION", "EU-CENTRAL-1");
+        assertEquals(
+                "eu-central-1",
+                new AwsSettings(new S3Options(null, null, null, null, false, null, null, Duration.ZERO, environment))
+                        .region()
+                        .id());
     }
 
     @Test
@@ -133,7 +170,9 @@ class S3CredentialsTest extends MockedS3 {
     }
 
     private String endpoint(String option) throws IOException {
-        return String.valueOf(new AwsSettings(new S3Options(option, null, null, null, false, environment)).endpoint());
+        return String.valueOf(
+                new AwsSettings(new S3Options(option, null, null, null, false, null, null, Duration.ZERO, environment))
+                        .endpoint());
     }
 
     @Test

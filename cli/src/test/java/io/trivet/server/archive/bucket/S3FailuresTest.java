@@ -37,6 +37,8 @@ class S3FailuresTest extends MockedS3 {
         "400, AuthorizationHeaderMalformed, REFUSED, check --s3-region",
         "403, RequestTimeTooSkewed, REFUSED, the clocks",
         "403, AccessDenied, REFUSED, this needs s3:PutObject",
+        "403, AccessDenied, REFUSED, --s3-sse",
+        "400, KMS.ThrottlingException, UNAVAILABLE, Throttling",
         "400, SomethingNew, REFUSED, SomethingNew: about *** and ***",
         "400, BadDigest, UNAVAILABLE, BadDigest",
         "403, QuotaExceeded, UNAVAILABLE, QuotaExceeded",
@@ -49,6 +51,22 @@ class S3FailuresTest extends MockedS3 {
             String message = assertFails(kind, cause, () -> bucket.put("a", file(1)));
             assertFalse(message.contains(SECRET) || message.contains(TOKEN), message);
             assertEquals(0, message.indexOf("cannot write s3://bucket/p/a: "), message);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AccessDenied, Access Denied, 's3:GetObject, and kms:Decrypt'",
+        "AccessDenied, User: u is not authorized to perform: kms:Decrypt on resource: k, this needs kms:Decrypt",
+        "'', '', this needs s3:GetObject",
+        "InvalidObjectState, '', Glacier"
+    })
+    void when_readingIsForbidden_then_theMessageNamesTheCause(String code, String text, String cause)
+            throws IOException {
+        server.handle(exchange -> respond(exchange, 403, code.isEmpty() ? "" : error(code, text)));
+        try (Bucket bucket = open()) {
+            assertFails(Kind.REFUSED, cause, () -> bucket.get("a"));
+            assertFails(Kind.REFUSED, cause, () -> bucket.probe("a"));
         }
     }
 
@@ -120,16 +138,17 @@ class S3FailuresTest extends MockedS3 {
     @Test
     void when_theServerHasNoTls_then_theMessageSaysSo() throws IOException {
         try (ServerSocket plain = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
-            new Thread(() -> rejectAll(plain)).start();
+            new Thread(() -> rejectAll(plain, 400)).start();
             environment.put("AWS_ENDPOINT_URL", "127.0.0.1:" + plain.getLocalPort());
             assertListFails(Kind.REFUSED, "begin the endpoint with http://");
         }
     }
 
-    private static void rejectAll(ServerSocket plain) {
+    static void rejectAll(ServerSocket plain, int status) {
         while (!plain.isClosed()) {
             try (Socket socket = plain.accept()) {
-                socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
+                socket.getInputStream().read();
+                socket.getOutputStream().write(("HTTP/1.1 " + status + " No\r\n\r\n").getBytes(UTF_8));
                 socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
                 // the client has gone, or the test has ended
@@ -147,7 +166,7 @@ class S3FailuresTest extends MockedS3 {
             environment.put("AWS_ENDPOINT_URL", right.url());
             assertListFails(Kind.REFUSED, "give that CA with --s3-ca");
             right.handle(MockS3::stored);
-            S3Options options = new S3Options(null, null, ca, null, false, environment);
+            S3Options options = new S3Options(null, null, ca, null, false, null, null, Duration.ZERO, environment);
             try (Bucket bucket = S3Bucket.open(S3Location.parse("bucket"), options)) {
                 bucket.put("a", file(1 << 20));
             }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uploads and downloads over connections that are slow, silent or broken. */
@@ -81,6 +83,38 @@ class S3TransferTest extends MockedS3 {
         return (to - from) + " " + Base64.getEncoder().encodeToString(md5);
     }
 
+    @ParameterizedTest
+    @CsvSource({",, null null", "AES256,, AES256 null", ", alias/k, aws:kms alias/k", "aws:kms:dsse, k, aws:kms:dsse k"
+    })
+    void when_encryptionIsGiven_then_onlyTheFirstRequestOfAnUploadNamesIt(String type, String key, String sent)
+            throws IOException {
+        encryption = type;
+        kmsKeyId = key;
+        List<String> headers = new CopyOnWriteArrayList<>();
+        server.handle(exchange -> {
+            headers.add(exchange.getRequestHeaders().getFirst("x-amz-server-side-encryption") + " "
+                    + exchange.getRequestHeaders().getFirst("x-amz-server-side-encryption-aws-kms-key-id"));
+            if (exchange.getRequestMethod().equals("PUT")) {
+                MockS3.stored(exchange);
+            } else {
+                respond(exchange, 200, exchange.getRequestURI().getQuery().equals("uploads") ? BEGUN : COMPLETED);
+            }
+        });
+        try (Bucket bucket = open(PATIENT, 100)) {
+            bucket.put("a", file(100));
+            bucket.put("a", file(101));
+        }
+        assertEquals(List.of(sent, sent, "null null", "null null", "null null"), headers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kms,", "'',", "AES256, k"})
+    void when_theEncryptionIsInvalid_then_theMessageListsTheTypes(String type, String key) {
+        encryption = type;
+        kmsKeyId = key;
+        assertFails(Kind.REFUSED, "--s3-sse must be", this::open);
+    }
+
     @Test
     void when_aFileIsHuge_then_itHasAThousandParts() throws IOException {
         long size = (900L << 30) + 1;
@@ -104,6 +138,59 @@ class S3TransferTest extends MockedS3 {
             multipart(MockS3::stored, "  " + error("InternalError", "try again")); // with the status 200
             assertFails(Kind.UNAVAILABLE, "InternalError", () -> bucket.put("a", file(250)));
             assertTrue(server.requests.contains(ABORT));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_onlyPartsAreDenied_then_theMessageNamesKmsDecrypt(boolean closesEarly) throws IOException {
+        multipart(
+                exchange -> {
+                    if (closesEarly && exchange.getRequestBody().readNBytes(2).length == 2) {
+                        throw new IOException("closes the connection");
+                    }
+                    respond(exchange, 403, error("AccessDenied", "Access Denied"));
+                },
+                COMPLETED);
+        try (Bucket bucket = open(PATIENT, 100)) {
+            assertFails(Kind.REFUSED, "this needs kms:Decrypt", () -> bucket.put("a", file(250)));
+        }
+        assertTrue(server.requests.contains(ABORT));
+    }
+
+    @Test
+    void when_anObjectIsProbed_then_oneByteIsRequested_andNoMoreAwaited() throws IOException {
+        List<String> ranges = new CopyOnWriteArrayList<>();
+        server.handle(exchange -> {
+            ranges.add(exchange.getRequestHeaders().getFirst("Range"));
+            sendHalf(exchange);
+        });
+        try (Bucket bucket = open()) {
+            bucket.probe("a");
+        }
+        assertEquals(List.of("bytes=0-0"), ranges);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tag, STANDARD, true",
+        "&quot;tag&quot;, GLACIER_IR, true",
+        "&quot;tag&quot;, GLACIER, false",
+        "tag, DEEP_ARCHIVE, false"
+    })
+    void when_anObjectIsListed_then_itKeepsItsVersionWhileItIsReadable(String tag, String storage, boolean keeps)
+            throws IOException {
+        try (Bucket bucket = open()) {
+            server.handle(MockS3::stored);
+            String version = bucket.put("a", file(1));
+            server.handle(exchange -> respond(
+                    exchange,
+                    200,
+                    "<ListBucketResult><Name>bucket</Name><Contents><Key>p/a</Key><Size>1</Size><ETag>" + tag
+                            + "</ETag><StorageClass>" + storage + "</StorageClass></Contents></ListBucketResult>"));
+            List<Boolean> kept = new ArrayList<>();
+            bucket.list("", item -> kept.add(item.version().equals(version)));
+            assertEquals(List.of(keeps), kept);
         }
     }
 
@@ -189,6 +276,7 @@ class S3TransferTest extends MockedS3 {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void when_downloadsBreakAgainAndAgain_then_theyResume(boolean ignoresRange) throws IOException {
+        maxOutage = PATIENT;
         byte[] object = bytes(1_000_000);
         server.handle(exchange -> {
             String range = exchange.getRequestHeaders().getFirst("Range");

@@ -41,7 +41,7 @@ class SeaweedBucketTest extends BucketContract {
         Map<String, String> environment = new HashMap<>(server.environment());
         environment.put("HOME", folder.toString());
         environment.putAll(changes);
-        S3Options options = new S3Options(null, null, null, null, false, environment);
+        S3Options options = new S3Options(null, null, null, null, false, null, null, Duration.ZERO, environment);
         return new S3Bucket(S3Location.parse(location), options, Duration.ofMinutes(1), 5 << 20);
     }
 
@@ -54,6 +54,8 @@ class SeaweedBucketTest extends BucketContract {
             bucket.put(names.get(names.size() - 1), empty);
         }
         assertEquals(names, names(bucket, ""));
+        assertEquals(names, names(bucket, "log/", "log/10"));
+        assertEquals(names.subList(100, names.size()), names(bucket, "log/", "log/11"));
     }
 
     @Test

@@ -69,6 +69,9 @@ class BucketOptionsTest {
         assertRefused(
                 "options for S3",
                 () -> options(archive.toString(), "--s3-region=eu-west-1").create());
+        assertRefused(
+                "options for S3",
+                () -> options(archive.toString(), "--s3-sse=AES256").create());
         assertFalse(Files.exists(archive));
         assertEquals(
                 archive.toString(), options("FILE://" + archive + "/").create().toString());
