@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applied entries of this node's log, without Raft's own.
  *
- * @param previous the last entry with writes before the page; null if it is compacted
+ * @param previous the last entry with writes before the page; null if it is compacted, and this node does not remember it
  * @param last the page has every entry with writes up to this index
  * @param hasMore whether the store had applied entries after that
  * @param revision after the entry {@code last}

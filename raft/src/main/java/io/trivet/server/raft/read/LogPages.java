@@ -19,7 +19,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -35,6 +38,15 @@ public final class LogPages {
 
     /** What an entry counts beside its writes. */
     private static final int ENTRY_BYTES = 20;
+
+    /** An archiver's polls of several minutes. */
+    private static final int MAX_STAMPS = 1024;
+
+    /** The store's last entry at some moment. Only Raft's own entries follow it, up to the index {@code end}. */
+    private record Stamp(Previous entry, long end) {}
+
+    /** By their indexes. They prove that a page continues an archive when the log no longer can. */
+    private final NavigableMap<Long, Stamp> stamps = new TreeMap<>();
 
     private final RecordSource log;
     private final Store store;
@@ -61,6 +73,7 @@ public final class LogPages {
         this.firstTerm = firstTerm;
         this.stopped = stopped;
         this.damaged = damaged;
+        remember(raftApplied.getAsLong(), store.state());
     }
 
     /**
@@ -79,12 +92,28 @@ public final class LogPages {
         } else if (applied.appliedTerm() < firstTerm) { // the store is still one of the cluster before
             throw FailureException.unavailable(Cause.STARTING, "this node has not applied the takeover yet");
         }
-        long end = Math.max(raftIndex, applied.appliedIndex());
+        Stamp stamp = remember(raftIndex, applied);
         if (after.isEmpty() || after.getAsLong() >= applied.appliedIndex()) {
-            Previous previous = new Previous(applied.appliedIndex(), applied.appliedTerm(), applied.wallMillis());
-            return new LogPage(previous, List.of(), end, false, applied.revision(), true);
+            return new LogPage(stamp.entry(), List.of(), stamp.end(), false, applied.revision(), true);
         }
-        return readEntries(after.getAsLong(), applied, end);
+        return readEntries(after.getAsLong(), applied, stamp.end());
+    }
+
+    /** @param raftIndex read before the store's state */
+    private synchronized Stamp remember(long raftIndex, StoreState applied) {
+        Previous entry = new Previous(applied.appliedIndex(), applied.appliedTerm(), applied.wallMillis());
+        Stamp stamp = new Stamp(entry, Math.max(raftIndex, entry.index()));
+        stamps.put(entry.index(), stamp);
+        if (stamps.size() > MAX_STAMPS) {
+            stamps.pollFirstEntry();
+        }
+        return stamp;
+    }
+
+    /** The last entry with writes up to an index; null if no stamp reaches it. */
+    private synchronized @Nullable Stamp remembered(long index) {
+        Map.Entry<Long, Stamp> floor = stamps.floorEntry(index);
+        return floor != null && floor.getValue().end() >= index ? floor.getValue() : null;
     }
 
     /**
@@ -99,7 +128,8 @@ public final class LogPages {
         }
         Previous previous = previous(after);
         List<Entry> entries = new ArrayList<>();
-        long last = after;
+        Stamp known = remembered(after);
+        long last = known == null ? after : known.end();
         long bytes = 0;
         while (last < applied.appliedIndex() && bytes < FULL_BYTES) {
             last++;
@@ -124,7 +154,8 @@ public final class LogPages {
         for (long index = upTo; index > 0; index--) {
             RaftEntry entry = entry(index);
             if (entry == null) {
-                return null;
+                Stamp known = remembered(index);
+                return known == null ? null : known.entry();
             }
             ByteBuffer writes = entry.proposal();
             if (writes != null) {

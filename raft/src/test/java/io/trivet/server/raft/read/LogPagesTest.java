@@ -117,7 +117,7 @@ class LogPagesTest {
                     return log.read(at);
                 },
                 store,
-                raftApplied,
+                () -> raftApplied.getAsLong(),
                 firstTerm,
                 () -> isStopped,
                 damages::add);
@@ -160,6 +160,7 @@ class LogPagesTest {
 
     @Test
     void when_anEntryIsAppliedWhileThePageBegins_then_itIsNotSkipped() throws IOException {
+        LogPages pages = pages();
         Entry entry = next(put(1));
         log.append(List.of(record(entry)));
         raftApplied = () -> {
@@ -167,7 +168,7 @@ class LogPagesTest {
             return entry.index();
         };
 
-        assertEquals(List.of(entry), after(2).entries());
+        assertEquals(List.of(entry), pages.read(OptionalLong.of(2)).entries());
     }
 
     @Test
@@ -225,6 +226,41 @@ class LogPagesTest {
         log.truncatePrefix(index + 1);
         assertInstanceOf(Failure.Compacted.class, failure(3));
         assertEquals(new LogPage(stamp(kept), List.of(), 5, false, 3, true), after(4));
+    }
+
+    @Test
+    void when_aNodeStartsWithACompactedLog_then_itsFirstWriteFollowsTheStampOfItsStore() throws IOException {
+        Entry old = commit(put(1));
+        elect();
+        log.truncatePrefix(index + 1);
+        LogPages pages = pages();
+        elect();
+        Entry next = commit(put(2));
+
+        for (long after = old.index(); after < next.index(); after++) {
+            assertEquals(new LogPage(stamp(old), List.of(next), 6, false, 3, true), pages.read(OptionalLong.of(after)));
+        }
+        assertThrows(FailureException.class, () -> pages.read(OptionalLong.of(old.index() - 1)));
+    }
+
+    @Test
+    void when_archiversPollInTurn_then_eachGetsTheCompactedStamp_butNoneThatIsUnproved() throws IOException {
+        LogPages pages = pages();
+        Entry old = commit(put(1));
+        pages.read(OptionalLong.empty());
+        elect();
+        OptionalLong polled = OptionalLong.of(pages.read(OptionalLong.empty()).last());
+        log.truncatePrefix(index + 1);
+        for (int archiver = 0; archiver < 3; archiver++) {
+            commit(put(2));
+            assertEquals(stamp(old), pages.read(polled).previous());
+        }
+
+        Entry unseen = commit(put(3));
+        log.truncatePrefix(index + 1);
+        commit(put(4));
+        assertNull(pages.read(OptionalLong.of(unseen.index())).previous());
+        assertThrows(FailureException.class, () -> pages.read(OptionalLong.of(unseen.index() - 1)));
     }
 
     @Test
