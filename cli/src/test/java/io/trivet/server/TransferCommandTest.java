@@ -366,6 +366,43 @@ class TransferCommandTest {
         }
     }
 
+    @Test
+    void when_aPrefixWithALockIsRecovered_then_theLockIsFree() throws Exception {
+        client.put("locked/session", "", o -> o.ttl(Duration.ofHours(1)));
+        node.send("POST", "/v1/locks/locked/job", "{\"ttl\":\"1h\"}");
+        String before = Long.toString(client.put("locked/job", "a long value".repeat(200)));
+        String backup = folder.resolve("locked.trivet").toString();
+        try (OutputStream out = Files.newOutputStream(Path.of(backup))) {
+            client.backup(out);
+        }
+        String live = export("locked/");
+        client.delete(Range.prefix("locked/"));
+
+        for (String file : List.of(
+                live,
+                run("export", "locked/", "--revision", before).out,
+                run("export", "locked/", "--backup", backup).out)) {
+            assertEquals("1 new, 0 changed, 0 the same, 1 left out", imported(file));
+            assertEquals(
+                    200,
+                    node.send("POST", "/v1/locks/locked/job", "{\"ttl\":\"1h\"}")
+                            .statusCode());
+            client.delete(Range.prefix("locked/"));
+        }
+    }
+
+    @Test
+    void when_anOlderExportMayHaveLocks_then_theImportSaysHowToSkipThem() throws Exception {
+        String old = """
+                {"key":"unmarked/job","value":"","ttl":"3600000ms"}
+                {"key":"unmarked/price","value":"7"}
+                {"end":true,"revision":9,"count":2}
+                """;
+        assertTrue(run("import", file(old).toString(), "--dry-run").err.contains("--skip-ttl"));
+        assertEquals("1 new, 0 changed, 0 the same, 1 left out", imported(old, "--skip-ttl"));
+        assertFalse(client.get("unmarked/job").isPresent());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"missing-file", "."})
     void when_thereIsNoSuchFile_then_itIsAMistakeInTheCommand(String name) {

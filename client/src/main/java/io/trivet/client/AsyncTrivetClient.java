@@ -28,12 +28,15 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -178,9 +181,19 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Page> list(Range range, Consumer<ListOptions> options) {
+        return list(range, options, AsyncTrivetClient::page);
+    }
+
+    /** As {@code list}, for tools that copy records: the copy of a lock would have no owner. */
+    public CompletableFuture<Page.WithLocks> listWithLocks(Range range, Consumer<ListOptions> options) {
+        return list(range, options, AsyncTrivetClient::pageWithLocks);
+    }
+
+    private <T> CompletableFuture<T> list(
+            Range range, Consumer<ListOptions> options, BiFunction<JsonNode, Integer, T> parser) {
         ListOptions chosen = filled(new ListOptions(), options);
         Call call = rangeRead(RECORDS, range, chosen);
-        return transport.send(call, answer -> page(answer, chosen.limit()));
+        return transport.send(call, answer -> parser.apply(Json.body(ok(answer)), chosen.limit()));
     }
 
     private Call rangeRead(String path, Range range, ReadOptions<?> options) {
@@ -191,17 +204,36 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Page> next(Page page) {
+        return next(page, AsyncTrivetClient::page);
+    }
+
+    /** Continues {@link #listWithLocks}. */
+    public CompletableFuture<Page.WithLocks> nextWithLocks(Page page) {
+        return next(page, AsyncTrivetClient::pageWithLocks);
+    }
+
+    private <T> CompletableFuture<T> next(Page page, BiFunction<JsonNode, Integer, T> parser) {
         if (page.next() == null) {
             throw new IllegalArgumentException("this is the last page");
         }
         String[] next = page.next().split(":", 2);
         int limit = Integer.parseInt(next[0]);
         Call call = reading(RECORDS).query("cursor", next[1]);
-        return transport.send(limit == 0 ? call : call.query("limit", next[0]), answer -> page(answer, limit));
+        return transport.send(
+                limit == 0 ? call : call.query("limit", next[0]), answer -> parser.apply(Json.body(ok(answer)), limit));
     }
 
-    private static Page page(Answer answer, int limit) {
-        JsonNode json = Json.body(ok(answer));
+    private static Page.WithLocks pageWithLocks(JsonNode json, int limit) {
+        Set<String> locks = new HashSet<>();
+        for (JsonNode item : json.path("items")) {
+            if (item.path("lock").asBoolean()) {
+                locks.add(Json.key(item, "key"));
+            }
+        }
+        return new Page.WithLocks(page(json, limit), Set.copyOf(locks));
+    }
+
+    private static Page page(JsonNode json, int limit) {
         String cursor = json.path("cursor").textValue();
         return new Page(
                 json.path("revision").asLong(),

@@ -1,6 +1,7 @@
 package io.trivet.client;
 
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,4 +28,11 @@ public record Page(
     public boolean hasMore() {
         return next != null;
     }
+
+    /**
+     * A page of an export.
+     *
+     * @param locks the keys of its records that are locks; empty from a node before 0.8.0
+     */
+    public record WithLocks(Page page, Set<String> locks) {}
 }

@@ -2,6 +2,7 @@ package io.trivet.server.cli.transfer;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.KeyValue;
 import io.trivet.client.Keys;
 import io.trivet.client.Page;
@@ -25,6 +26,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -94,26 +97,28 @@ public final class ExportCommand extends RecordCommand {
         long count = 0;
         boolean hasBegun = false;
         try {
-            Page page = client.list(prefix.isEmpty() ? Range.all() : Range.prefix(prefix), options -> {
+            Range range = prefix.isEmpty() ? Range.all() : Range.prefix(prefix);
+            Page.WithLocks listed = await(client.async().listWithLocks(range, options -> {
                 options.limit(PAGE);
                 if (revision != null) {
                     options.revision(revision);
                 }
-            });
+            }));
             hasBegun = true;
             while (true) {
-                for (KeyValue record : page.items()) {
+                for (KeyValue record : listed.page().items()) {
                     if (record.modRevision() > changedAfter) {
-                        terminal.printJson(KeyValueJson.of(record));
+                        ObjectNode json = KeyValueJson.of(record);
+                        terminal.printJson(listed.locks().contains(record.key()) ? json.put("lock", true) : json);
                         count++;
                     }
                 }
-                if (!page.hasMore()) {
+                if (!listed.page().hasMore()) {
                     break;
                 }
-                page = client.next(page);
+                listed = await(client.async().nextWithLocks(listed.page()));
             }
-            end(page.revision(), count);
+            end(listed.page().revision(), count);
             return ExitCode.OK;
         } catch (TrivetException e) {
             if (!hasBegun || !e.code().equals("compacted")) {
@@ -123,6 +128,14 @@ public final class ExportCommand extends RecordCommand {
                     "the export took so long that the cluster has forgotten its revision. Write it to a file on a fast disk,"
                             + " a prefix at a time, or have nodes remember more, with retention.min_age");
             return ExitCode.CLUSTER;
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> call) {
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 

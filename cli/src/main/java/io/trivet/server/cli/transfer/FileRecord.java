@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param contentType null where the file does not say
  * @param ttl what was left of its time when the file was made; null if it stays
  * @param hasLease whether it ended with a lease of the cluster that it comes from
+ * @param isLock whether the file marks it as a lock, as exports do from 0.8.0 on
  * @param hasFlags whether it has Consul's flags, for which there is no place here
  */
 record FileRecord(
@@ -18,9 +19,10 @@ record FileRecord(
         @Nullable String contentType,
         @Nullable Duration ttl,
         boolean hasLease,
+        boolean isLock,
         boolean hasFlags) {
 
     FileRecord withKey(String newKey) {
-        return new FileRecord(newKey, value, contentType, ttl, hasLease, hasFlags);
+        return new FileRecord(newKey, value, contentType, ttl, hasLease, isLock, hasFlags);
     }
 }

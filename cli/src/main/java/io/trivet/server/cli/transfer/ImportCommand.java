@@ -48,6 +48,11 @@ public final class ImportCommand extends RecordCommand {
     @Option(names = "--if-absent", description = "import only keys that do not exist yet")
     private boolean onlyAbsent;
 
+    @Option(
+            names = "--skip-ttl",
+            description = "skip all records with a TTL, such as the unmarked locks in an export of 0.7.0 or earlier")
+    private boolean skipsTtl;
+
     @Option(names = "--strip", paramLabel = "PREFIX", description = "remove this prefix from all keys")
     private String strip = "";
 
@@ -63,6 +68,8 @@ public final class ImportCommand extends RecordCommand {
     private final Tally tally = new Tally();
     private long named;
     private long flagged;
+    private long withTtl;
+    private boolean marksLocks;
 
     public ImportCommand(Terminal terminal) {
         super(terminal);
@@ -79,10 +86,12 @@ public final class ImportCommand extends RecordCommand {
                 name(record, "it is refused: " + refusal.getMessage());
             });
             read(progress, total, record -> {
-                if (record.hasLease()) {
+                marksLocks |= record.isLock();
+                if (record.hasLease() || record.isLock() || (skipsTtl && record.ttl() != null)) {
                     tally.leftOut++;
                     return;
                 }
+                withTtl += record.ttl() != null ? 1 : 0;
                 flagged += record.hasFlags() ? 1 : 0;
                 if (isDryRun && record.value().length > USUAL_VALUE_BYTES) {
                     progress.clear();
@@ -115,7 +124,12 @@ public final class ImportCommand extends RecordCommand {
             warn("the same goes for " + (named - MAX_NAMED) + " more");
         }
         if (tally.leftOut > 0) {
-            warn("left out, as they end with a lease, which a running process keeps: " + tally.leftOut);
+            warn("left out, as they are locks or have a lease" + (skipsTtl ? " or a TTL: " : ": ") + tally.leftOut);
+        }
+        if (withTtl > 0 && !marksLocks) {
+            warn("records with a TTL: " + withTtl
+                    + ". In an export of 0.7.0 or earlier they may be locks, which stay held"
+                    + " until they expire or are deleted; --skip-ttl leaves them out");
         }
         if (flagged > 0) {
             warn("without their flags, for which there is no place here: " + flagged);

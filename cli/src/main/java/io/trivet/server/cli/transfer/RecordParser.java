@@ -125,6 +125,7 @@ final class RecordParser {
         String contentType = null;
         Duration ttl = null;
         boolean hasLease = false;
+        boolean isLock = false;
         long flags = -1;
         long count = -1;
         boolean isEnd = false;
@@ -139,6 +140,7 @@ final class RecordParser {
                 case "content_type" -> contentType = text();
                 case "ttl" -> ttl = ttl();
                 case "lease" -> hasLease = !parser.getValueAsString("").matches("0*");
+                case "lock" -> isLock = token == JsonToken.VALUE_TRUE;
                 case "flags" -> flags = token.isNumeric() && parser.getDoubleValue() != 0 ? 1 : 0;
                 case "end" -> isEnd = true;
                 case "count" -> count = parser.getValueAsLong();
@@ -168,7 +170,13 @@ final class RecordParser {
         hasValues |= value != null;
         check(here, value, flags);
         return new FileRecord(
-                String.valueOf(key), value == null ? new byte[0] : value, contentType, ttl, hasLease, flags > 0);
+                String.valueOf(key),
+                value == null ? new byte[0] : value,
+                contentType,
+                ttl,
+                hasLease,
+                isLock,
+                flags > 0);
     }
 
     /** A list that has a limit says so, in etcd and here. */

@@ -51,6 +51,9 @@ public final class RecordJson {
         if (record.lease() > 0) {
             json.writeStringField("lease", Lifetimes.text(record.lease()));
         }
+        if (record.holder() != null) {
+            json.writeBooleanField("lock", true);
+        }
     }
 
     /** Writes bytes as {@code name}, or as {@code name_base64}. */
