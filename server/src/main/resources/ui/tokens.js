@@ -5,7 +5,7 @@ import { fromJson } from './bytes.js'
 import { button, duration, element, nameOf } from './dom.js'
 import { ask, failure, loading } from './notice.js'
 
-const ACCESS = ['read', 'write', 'operate', 'admin']
+const ACCESS = ['read', 'write', 'backup', 'operate', 'admin']
 const isRange = entry => 'start' in entry || 'start_base64' in entry
 const isOfKeys = access => access === 'read' || access === 'write'
 

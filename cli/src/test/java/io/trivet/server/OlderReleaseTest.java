@@ -94,6 +94,27 @@ class OlderReleaseTest {
         }
     }
 
+    @Test
+    void when_theLevelIsHeldAt8_then_noTokenGetsTheBackupPermission() throws Exception {
+        TestNode.deleteTree(folder.resolve("killed"));
+        unpack("/data-0.7.0.zip");
+        String root = "r".repeat(40);
+        List<String> settings = new ArrayList<>(List.of(identity("killed", "seventh-release")));
+        settings.addAll(List.of("raft.hold_level=true", "auth.root_token=" + root));
+        try (TestNode node = new TestNode(folder.resolve("config"), settings.toArray(String[]::new))) {
+            node.awaitReady();
+            String[] asRoot = {"Authorization", "Bearer " + root};
+            String allow = "{\"allow\":[{\"access\":\"backup\"}]}";
+            String token = node.send("POST", "/v1/auth/tokens", allow.replace("backup", "operate"), asRoot)
+                    .headers()
+                    .firstValue("Location")
+                    .orElseThrow();
+            assertEquals(
+                    501, node.send("POST", "/v1/auth/tokens", allow, asRoot).statusCode());
+            assertEquals(501, node.send("PUT", token, allow, asRoot).statusCode());
+        }
+    }
+
     private String[] identity(String data, String clusterId) throws Exception {
         return new String[] {
             "data_dir=" + folder.resolve(data),

@@ -78,9 +78,9 @@ class AccessTest {
         call("GET /v1/load", "operate", "/v1/load", "");
         call("GET /v1/log-level", "operate", "/v1/log-level", "");
         call("PUT /v1/log-level", "operate", "/v1/log-level", "{'level':'configured'}");
-        call("GET /v1/snapshot", "operate", "/v1/snapshot", "");
-        call("GET /v1/log", "operate", "/v1/log", "");
-        call("PUT /v1/archive", "operate", "/v1/archive", "{'incarnation':'other'}");
+        call("GET /v1/snapshot", "backup", "/v1/snapshot", "");
+        call("GET /v1/log", "backup", "/v1/log", "");
+        call("PUT /v1/archive", "backup", "/v1/archive", "{'incarnation':'other'}");
         call("DELETE /v1/archive", "operate", "/v1/archive", "");
         call("GET /metrics", "any", "/metrics", "");
         call("GET /ui/", "nothing", "/ui/", "");
@@ -108,6 +108,7 @@ class AccessTest {
         TOKENS.put("write", token("{'access':'write','prefix':'in/'}"));
         TOKENS.put("read everything", token("{'access':'read','prefix':''}"));
         TOKENS.put("write everything", token("{'access':'write','prefix':''}"));
+        TOKENS.put("backup", token("{'access':'backup'}"));
         TOKENS.put("operate", token("{'access':'operate'}"));
         TOKENS.put("admin", token("{'access':'admin'}"));
         for (String side : List.of("in/", "out/")) {
@@ -209,8 +210,22 @@ class AccessTest {
                     case "read everything" -> reads && everything;
                     case "read something" -> reads;
                     case "write something" -> writes;
+                    case "backup" -> allows.equals("backup") || allows.equals("operate");
                     default -> needs.equals(allows);
                 };
+    }
+
+    @Test
+    void when_aTokenIsForBackups_then_etcdsApiGivesItOnlyThose() {
+        String token = TOKENS.get("backup");
+        assertEquals(200, send(token, "POST", "/v3/maintenance/snapshot", "{}").statusCode());
+        assertEquals(
+                403,
+                send(token, "POST", "/v3/maintenance/transfer-leadership", "{}").statusCode());
+        assertEquals(
+                403,
+                send(TOKENS.get("read everything"), "POST", "/v3/maintenance/snapshot", "{}")
+                        .statusCode());
     }
 
     /** Each with a token that may write {@code in/}; the record at {@code out/k} is somebody else's. */

@@ -32,6 +32,7 @@ class JavaClientTokenTest {
     private static final List<Permission> ALLOWED = List.of(
             Permission.writePrefix("billing/"),
             Permission.readKey(Keys.of(new byte[] {(byte) 0xFF})),
+            Permission.backup(),
             Permission.operate());
 
     @TempDir

@@ -351,6 +351,10 @@ class GoldenBytesTest {
                 "11" + id + "00000001" + "6e" + "00000002" + "76ff" + allowed + ttl + "00000002" + "3173",
                 new Command.CreateToken("i", "n", VALUE, allow, 1_000, "1s"));
         requireTimed("05", "12" + id + allowed, new Command.ChangeToken("i", allow));
+        requireTimed(
+                "06",
+                "12" + id + "00000001" + "06" + "00" + "00000000",
+                new Command.ChangeToken("i", List.of(new Permission(Access.BACKUP, null))));
         requireTimed("05", "13" + id, new Command.DeleteToken("i"));
         requireTimed(
                 "05",

@@ -82,7 +82,8 @@ final class RandomCommands {
         if (random.nextInt(4) == 0) {
             return new Command.DeleteToken(token);
         }
-        List<Permission> allow = List.of(new Permission(Access.READ, random.nextBoolean(), randomKey()));
+        Access access = level >= Level.EIGHTH_RELEASE && random.nextBoolean() ? Access.BACKUP : Access.READ;
+        List<Permission> allow = List.of(new Permission(access, random.nextBoolean(), randomKey()));
         tokens.put(token, index);
         return random.nextInt(3) == 0
                 ? new Command.ChangeToken(token, allow)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * client.createToken("billing", Permission.writePrefix("billing/"), Permission.readKey("motd"));
  * }</pre>
  *
- * @param access {@code read}, {@code write}, {@code operate} or {@code admin}; a role of etcd's API may also have {@code write_only}
+ * @param access {@code read}, {@code write}, {@code backup}, {@code operate} or {@code admin}; a role of etcd's API may also have {@code write_only}
  * @param key the one key that it is about; null for others
  * @param prefix what the keys begin with that it is about; null for one key, and where it is not about keys
  * @param start the first key of a range, which only a role of etcd's API can have; null otherwise
@@ -45,6 +45,11 @@ public record Permission(
     /** To write and read keys that begin with this; all keys if it is empty. */
     public static Permission writePrefix(String prefix) {
         return new Permission("write", null, prefix);
+    }
+
+    /** Backups and archiving, which reveal all data. All members need 0.8.0 or later. */
+    public static Permission backup() {
+        return new Permission("backup", null, null);
     }
 
     /** Members, the leader and backups. */

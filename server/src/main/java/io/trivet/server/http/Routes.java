@@ -200,13 +200,9 @@ final class Routes {
                 read("/v1/load", Rule.OPERATE, load::get),
                 read(LOG_LEVEL, Rule.OPERATE, logLevel::get),
                 action("PUT", LOG_LEVEL, Rule.OPERATE, logLevel::put).query(),
-                read("/v1/snapshot", Rule.OPERATE_ALONE, snapshot::get)
-                        .methods("GET")
-                        .query("consistency", "timeout"),
-                read("/v1/log", Rule.OPERATE_ALONE, archive::log)
-                        .methods("GET")
-                        .query("after", "consistency", "timeout"),
-                action("PUT", ARCHIVE, Rule.OPERATE_ALONE, archive::report).query(),
+                read("/v1/snapshot", Rule.BACKUP, snapshot::get).methods("GET").query("consistency", "timeout"),
+                read("/v1/log", Rule.BACKUP, archive::log).methods("GET").query("after", "consistency", "timeout"),
+                action("PUT", ARCHIVE, Rule.BACKUP, archive::report).query(),
                 action("DELETE", ARCHIVE, Rule.OPERATE_ALONE, archive::forget).query(),
                 read(METRICS, forMetrics, metrics::scrape),
                 read(DESCRIPTION, Rule.OPEN, request -> description),

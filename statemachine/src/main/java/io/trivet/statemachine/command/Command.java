@@ -470,7 +470,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return Level.TOKENS;
+            return Permission.level(allow);
         }
 
         @Override
@@ -490,7 +490,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return Level.TOKENS;
+            return Permission.level(allow);
         }
 
         @Override

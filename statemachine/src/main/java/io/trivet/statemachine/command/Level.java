@@ -18,8 +18,8 @@ package io.trivet.statemachine.command;
  *       for their metrics
  *   <li>the sixth release: long values are stored apart from their rows, locks have an index, replicas are compared by {@link Command.Check},
  *       and etcd is copied by {@link Command.Migrate}
- *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, and the token of a
- *       {@link Command.Compact} is checked
+ *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, the token of a
+ *       {@link Command.Compact} is checked, and a token can have {@link Permission.Access#BACKUP}
  * </ol>
  */
 public final class Level {

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.command;
 
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +40,14 @@ public record Permission(Access access, @Nullable KeyRange keys) {
         READ(1),
         /** Writes keys, and reads them. */
         WRITE(2),
-        /** Changes members and the leader, and takes backups. */
+        /** Changes members and the leader, and does all that {@link #BACKUP} does. */
         OPERATE(3),
         /** Everything, tokens included. */
         ADMIN(4),
         /** Writes keys, and learns nothing of their records. Only a {@link AccountChange.Role} has it. */
-        WRITE_ONLY(5);
+        WRITE_ONLY(5),
+        /** Takes backups, and archives the log. */
+        BACKUP(6);
 
         private final int number;
 
@@ -79,12 +82,19 @@ public record Permission(Access access, @Nullable KeyRange keys) {
      * @param range to which keys, all of them; null for what is not about keys
      */
     public boolean allows(Access wanted, @Nullable KeyRange range) {
-        if (access == Access.ADMIN) {
+        if (access == Access.ADMIN || (access == Access.OPERATE && wanted == Access.BACKUP)) {
             return true;
         } else if (access != wanted && !(access == Access.WRITE && wanted.isOfKeys())) {
             return false;
         }
         return keys == null || (range != null && keys.contains(range));
+    }
+
+    /** The {@link Level} from which a token can have all of them. */
+    static int level(List<Permission> allow) {
+        return allow.stream().anyMatch(permission -> permission.access == Access.BACKUP)
+                ? Level.EIGHTH_RELEASE
+                : Level.TOKENS;
     }
 
     public void write(ByteWriter out) {

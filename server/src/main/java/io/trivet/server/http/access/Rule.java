@@ -28,6 +28,8 @@ public enum Rule {
     OPERATE,
     /** The same by the tokens that this node knows, for what is done when there is no majority to ask. */
     OPERATE_ALONE,
+    /** By the tokens that this node knows, too: a stale backup needs no quorum. */
+    BACKUP,
     ADMIN,
     /** What the parameters or the body say, which the handler knows. An answer without such a decision is not sent. */
     IN_HANDLER;
@@ -46,6 +48,7 @@ public enum Rule {
             case WRITE_PREFIX -> authorization.require(Access.WRITE, KeyRange.ofPrefix(key));
             case READ_ALL -> authorization.require(Access.READ, KeyRange.ALL);
             case OPERATE, OPERATE_ALONE -> authorization.require(Access.OPERATE, null);
+            case BACKUP -> authorization.require(Access.BACKUP, null);
             case ADMIN -> authorization.require(Access.ADMIN, null);
         }
     }

@@ -78,7 +78,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
                 return access;
             }
         }
-        throw json.wrong("access", "must be read, write, operate or admin");
+        throw json.wrong("access", "must be read, write, backup, operate or admin");
     }
 
     /**

@@ -52,8 +52,7 @@ public final class SnapshotCall {
     }
 
     public void addTo(EtcdMethods methods) {
-        EtcdService maintenance =
-                new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.OPERATE_ALONE, 1024);
+        EtcdService maintenance = new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.BACKUP, 1024);
         methods.add(
                 maintenance.read("Snapshot", "snapshot"),
                 SnapshotRequest.getDefaultInstance(),
