@@ -111,7 +111,7 @@ groups:
           summary: "No node knows of a backup from the last hour, although one is due every hour"
           runbook: docs/troubleshooting.md#there-is-no-new-backup
       - alert: TrivetArchiveBehind
-        expr: time() - (max(trivet_archive_complete_timestamp_seconds > 0) or min(trivet_archive_first_report_timestamp_seconds > 0)) > 300
+        expr: time() - max((trivet_archive_complete_timestamp_seconds > 0 or trivet_archive_first_report_timestamp_seconds > 0) < time() + 60) > 300
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -62,7 +62,7 @@ function lost({ cluster, problem, time }) {
 
 const archive = ({ complete, age_seconds: age }) => element('p', { class: 'hint' }, complete
   ? `The archive is complete up to ${moment(complete, true)}, ${seconds(Math.ceil(age))} ago.`
-  : 'An archiver has reported, but its archive is not complete yet.')
+  : `The archive has not been complete for ${seconds(Math.ceil(age))}, so a restore from it may fail.`)
 
 const takeover = ({ time, members, lost, revision }) => element('p', { class: 'hint' },
   `Takeover at ${moment(time)}: ${members.join(', ')} went on from revision ${number(revision)} without ${lost.join(', ')}.`)

@@ -125,7 +125,7 @@ tests:
       - series: trivet_archive_first_report_timestamp_seconds{instance="a"}
         values: 0 60x9 0x9
       - series: trivet_archive_first_report_timestamp_seconds{instance="b"}
-        values: 0 60x5 420x3 0x9
+        values: 0 60x4 _ 60x3 0x9
     alert_rule_test:
       - {eval_time: 6m, alertname: TrivetArchiveBehind}
       - eval_time: 9m
@@ -136,6 +136,27 @@ tests:
               summary: The archive may lack the writes of the last 8m 0s
               runbook: docs/backup.md#the-archive-is-behind
       - {eval_time: 12m, alertname: TrivetArchiveBehind}
+
+  - name: an archive is lost after 20 minutes, b has missed reports, and the clock of c is ahead
+    interval: 1m
+    input_series:
+      - series: trivet_archive_complete_timestamp_seconds{instance="a"}
+        values: 0+60x20 0x10
+      - series: trivet_archive_first_report_timestamp_seconds{instance="a"}
+        values: 0+60x20 1200x10
+      - series: trivet_archive_complete_timestamp_seconds{instance="b"}
+        values: 0 60x30
+      - series: trivet_archive_complete_timestamp_seconds{instance="c"}
+        values: 2600000x31
+    alert_rule_test:
+      - {eval_time: 25m, alertname: TrivetArchiveBehind}
+      - eval_time: 27m
+        alertname: TrivetArchiveBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The archive may lack the writes of the last 7m 0s
+              runbook: docs/backup.md#the-archive-is-behind
 
   - name: a keeps up, b is cut off, c has never answered, and d is behind for a moment
     interval: 1m

@@ -1,7 +1,6 @@
 package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,7 +27,7 @@ class ArchiveStatusTest {
 
     @Test
     @Tag("gate")
-    void when_aClusterIsRestored_then_itHasTheStampOfItsBackup_andDoesNotLookArchived(@TempDir Path folder)
+    void when_aClusterIsRestored_then_itHasTheStampOfItsBackup_andItsArchiveIsNotComplete(@TempDir Path folder)
             throws Exception {
         try (TestNode node = TestNode.settled(folder);
                 TrivetClient client =
@@ -39,7 +38,7 @@ class ArchiveStatusTest {
             LogPage old = client.log(OptionalLong.empty(), false, TIMEOUT);
             run("snapshot", "save", backup, endpoint);
             client.reportArchive(old.incarnation(), null, TIMEOUT);
-            assertTrue(run("status", endpoint).contains("\narchive: not complete yet (its archiver first reported "));
+            assertTrue(run("status", endpoint).contains("\narchive: not complete"));
             client.reportArchive(old.incarnation(), Duration.ofHours(3), TIMEOUT);
             String status = run("status", endpoint);
             assertTrue(status.matches("(?s).*\narchive: complete up to [0-9-]+T[0-9:]+Z \\(3 h ago\\)\n.*"), status);
@@ -58,6 +57,7 @@ class ArchiveStatusTest {
                     old.previous(), new LogPage.Previous(restored.index(), restored.term(), restored.wallMillis()));
             long revision = client.put("k", "new");
             LogPage page = client.log(OptionalLong.of(restored.index()), false, TIMEOUT);
+            assertEquals(old.previous(), page.previous());
             assertNotEquals(old.incarnation(), page.incarnation());
             assertEquals(old.revision() + 501, revision);
             assertEquals(revision, page.revision());
@@ -67,7 +67,7 @@ class ArchiveStatusTest {
                     assertThrows(TrivetException.class, () -> client.log(before, false, TIMEOUT))
                             .code());
             client.reportArchive(old.incarnation(), Duration.ZERO, TIMEOUT);
-            assertFalse(run("status", endpoint).contains("archive:"));
+            assertTrue(run("status", endpoint).contains("\narchive: not complete for 3 h\n"));
         }
     }
 

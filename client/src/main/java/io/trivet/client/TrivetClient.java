@@ -446,13 +446,13 @@ public final class TrivetClient implements AutoCloseable {
      * Reports to one node how far an archive is complete, for its status and alerts. Needs no quorum. A node ignores the report unless it is
      * of that {@linkplain LogPage#incarnation incarnation}.
      *
-     * @param age every write that was acknowledged until so long ago can be restored; null if the archive has never been complete
+     * @param age every write that was acknowledged until so long ago can be restored; null if the caller cannot vouch for the archive
      */
     public void reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
         write(async.reportArchive(incarnation, age, timeout));
     }
 
-    /** Has one node forget the reports of archivers, after archiving was stopped on purpose. */
+    /** Has one node forget the archive, after archiving was stopped on purpose. Call it for each node. */
     public void forgetArchive() {
         write(async.forgetArchive());
     }

@@ -7,11 +7,11 @@ import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.monitor.ArchiveMonitor;
 import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.LocalNode;
 import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.server.service.ArchiveProgress;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.Expiry;
@@ -88,6 +88,12 @@ final class Serving {
         ListService lists = local.opened(
                 new ListService(scheduler, keys, store, config.limits().maxLists()));
         LogService log = local.opened(new LogService(scheduler, keys, raft.pages()));
+        ArchiveMonitor archive = local.opened(new ArchiveMonitor(
+                scheduler,
+                InstantSource.system(),
+                cluster.formation().id(),
+                local.folder().raft(),
+                metrics));
         local.opened(() -> {
             cluster.announceStop();
             http.drain(DRAIN);
@@ -114,20 +120,18 @@ final class Serving {
         local.opened(http::sendAway);
         LeaseService leases = new LeaseService(keys, store, workers);
         TokenService tokens = new TokenService(keys, store);
-        ArchiveProgress archive = new ArchiveProgress(
-                scheduler, InstantSource.system(), cluster.formation().id(), metrics);
         http.serve(
                 new Services(
                         scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens,
                         usage),
-                startMonitor());
+                startMonitor(archive));
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         local.opened(raft::handOver); // the first thing that a stopping node does, while it still serves
         local.opened(() -> closing.set(true));
     }
 
-    private MonitorHandler startMonitor() {
+    private MonitorHandler startMonitor(ArchiveMonitor archive) {
         Monitor monitor = local.opened(new Monitor(
                 scheduler,
                 InstantSource.system(),
@@ -137,6 +141,7 @@ final class Serving {
                 listeners.http.load()::json,
                 raft.reports()));
         monitor.start();
+        archive.start(monitor::archive);
         ExecutorService answers = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
         local.opened(answers::shutdown);
         return new MonitorHandler(monitor, config.nodeId(), answers);

@@ -211,7 +211,7 @@ class BrowserTest {
                 .incarnation();
         browser.open(node.uri("/ui/#cluster"));
         node.send("PUT", "/v1/archive", "{\"incarnation\":\"" + incarnation + "\"}");
-        browser.see("its archive is not complete yet");
+        browser.see("The archive has not been complete for ");
         node.send("PUT", "/v1/archive", "{\"incarnation\":\"" + incarnation + "\",\"age\":\"4s\"}");
         browser.see("The archive is complete up to ");
         node.send("DELETE", "/v1/archive", null);

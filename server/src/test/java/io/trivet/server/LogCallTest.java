@@ -131,6 +131,19 @@ class LogCallTest {
     }
 
     @Test
+    @Tag("gate")
+    void when_theNodeRestarts_then_itRemembersTheArchive_untilItIsForgotten() throws Exception {
+        String incarnation = start().incarnation();
+        client.reportArchive(incarnation, Duration.ofMinutes(150), TIMEOUT);
+        node.restartWith();
+        assertEquals(2, client.status().archive().age().toHours());
+
+        client.forgetArchive();
+        node.restartWith();
+        assertNull(client.status().archive());
+    }
+
+    @Test
     void when_anArchiverPolls_then_eachCallHasOneAuditLine_andNoneIsSlow() throws Exception {
         Path audit = folder.resolve("audit.log");
         LogPage start = start("audit.file=" + audit, "audit.required=true", "http.slow_request=1ms");

@@ -4,6 +4,7 @@ import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.ArchiveNote;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataRemoval;
 import io.trivet.server.folder.NodeIdentity;
@@ -151,7 +152,7 @@ public final class Restore {
         }
         observer.done(Step.MOVED_ASIDE);
         List<String> warnings = new ArrayList<>();
-        int tokens = fill(backup, origin, progress, warnings);
+        int tokens = fill(backup, origin, aside, progress, warnings);
         if (backup instanceof EtcdBackup etcd) {
             warnings.addAll(warnings(etcd.accounts()));
         }
@@ -290,7 +291,7 @@ public final class Restore {
         }
     }
 
-    private int fill(Restorable backup, String origin, Progress progress, List<String> warnings)
+    private int fill(Restorable backup, String origin, @Nullable Path aside, Progress progress, List<String> warnings)
             throws BackupException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
@@ -315,6 +316,9 @@ public final class Restore {
                         store,
                         version,
                         digests);
+            }
+            if (aside != null) { // the backup may lack the archiver's token
+                ArchiveNote.copy(aside, folder.raft());
             }
             observer.done(Step.BOOTSTRAPPED);
             folder.update(folder.identity().with(State.NEW, origin));

@@ -137,7 +137,7 @@ final class StatusCommand extends ClusterCommand {
                 : age.toMinutes() >= 2 ? age.toMinutes() + " min" : age.toSeconds() + " s";
         Instant complete = archive.complete();
         return complete == null
-                ? "not complete yet (its archiver first reported " + time + " ago)"
+                ? "not complete for " + time
                 : "complete up to " + complete.truncatedTo(ChronoUnit.SECONDS) + " (" + time + " ago)";
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param level what all members understand; 0 from a node of the first release, which does not say
  * @param takeover the last one, from which this cluster has come; null if there was none
  * @param alerts what is wrong, the worst first
- * @param archive null if no archiver has reported to a member
+ * @param archive null if no member knows of one
  */
 public record ClusterStatus(
         URI node,
@@ -77,8 +77,8 @@ public record ClusterStatus(
     /**
      * What archivers have reported.
      *
-     * @param complete the archive has every write that was acknowledged until then; null if it has never been complete
-     * @param age the time since then, or else since the first report
+     * @param complete every write that was acknowledged until then can be restored; null if no archiver vouches for the archive
+     * @param age the time since it was last complete, or else since the first report
      */
     public record Archive(@Nullable Instant complete, Duration age) {}
 

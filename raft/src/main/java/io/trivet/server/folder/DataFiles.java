@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *   snapshot/copied-INDEX     {@link CopyMarker}
  *   damaged, damaged-KIND     {@link DamageNote}
  *   repairs.json              {@link RepairHistory}
+ *   archive.json              {@link ArchiveNote}
  * repair.part/, repair/       {@link RepairFolder}
  * aside.part/, aside-TIME/    {@link FolderContent}
  * aside.moving/               {@link DataRemoval}
@@ -162,6 +163,10 @@ public final class DataFiles {
 
     static Path repairs(Path raft) {
         return raft.resolve("repairs.json");
+    }
+
+    static Path archive(Path raft) {
+        return raft.resolve("archive.json");
     }
 
     // In raft/snapshot/, which need not exist

@@ -40,6 +40,7 @@ public final class RepairFolder {
         String aside = FolderContent.freeAside(folder.root()).getFileName().toString();
         Repair repair = new Repair(damage, Instant.now().truncatedTo(ChronoUnit.MILLIS), action, aside);
         RepairHistory.add(folder.raft(), part, repair);
+        ArchiveNote.copy(folder.root(), part);
 
         Disk.rename(part, complete);
         swap(folder.root().resolve(aside));

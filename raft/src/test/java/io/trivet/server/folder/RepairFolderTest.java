@@ -9,6 +9,7 @@ import io.trivet.server.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,14 @@ class RepairFolderTest {
         assertFalse(Files.exists(folder.store()) || Files.exists(root.resolve("store.incoming")));
         assertEquals(List.of(), folder.damage().read().damages());
         assertEquals(List.of(done), RepairHistory.read(folder.raft()));
+    }
+
+    @Test
+    void when_aNodeIsRepaired_then_itStillKnowsOfTheArchive() throws IOException {
+        ArchiveNote note = new ArchiveNote("incarnation", true, Instant.ofEpochSecond(7));
+        note.write(Files.createDirectories(folder.raft()));
+        repair();
+        assertEquals(note, ArchiveNote.read(folder.raft(), Instant.now()));
     }
 
     @Test

@@ -2,41 +2,59 @@ package io.trivet.server.monitor;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.OptionalDouble;
-import java.util.function.Function;
-import java.util.stream.DoubleStream;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The best that archivers have reported to any member.
+ * The archive according to the member with the latest time. Other members may have missed reports.
  *
- * @param complete the archive has every write that was acknowledged until then; null if it has never been complete
- * @param age the time since then, or else since the first report
+ * @param complete every write that was acknowledged until then can be restored; null if the archive is not complete
+ * @param age the time since it was last complete, or else since the first report
  */
 public record ArchiveStatus(@Nullable Instant complete, Duration age) {
     static final Measure COMPLETE = Measure.gauge("trivet.archive.complete.timestamp.seconds");
     static final Measure FIRST_REPORT = Measure.gauge("trivet.archive.first.report.timestamp.seconds");
 
-    /** The {@link #age} in seconds. */
-    static final String AGE_PROMQL =
-            "time() - (max(" + COMPLETE.promql() + " > 0) or min(" + FIRST_REPORT.promql() + " > 0))";
+    /** A member whose time is further in the future is ignored, as its clock would silence the alert. */
+    static final Duration MAX_AHEAD = Duration.ofMinutes(1);
 
-    /**
-     * Null if no member has a report.
-     *
-     * @param gauges gives the value of each member, which may be 0 or NaN
-     */
-    static @Nullable ArchiveStatus of(Instant now, Function<Measure, DoubleStream> gauges) {
-        OptionalDouble complete =
-                gauges.apply(COMPLETE).filter(time -> time > 0).max();
-        OptionalDouble seconds = complete.isPresent()
-                ? complete
-                : gauges.apply(FIRST_REPORT).filter(time -> time > 0).min();
-        if (seconds.isEmpty()) {
+    /** Times that are closer may stem from the same report. Then "not complete" is the later word. */
+    static final Duration PRECISION = Duration.ofSeconds(1);
+
+    /** The {@link #age} in seconds. */
+    static final String AGE_PROMQL = "time() - max((" + COMPLETE.promql() + " > 0 or " + FIRST_REPORT.promql()
+            + " > 0) < time() + " + MAX_AHEAD.toSeconds() + ")";
+
+    /** The gauges of one member, which may be 0 or NaN. */
+    record Gauges(double complete, double firstReport) {
+        static Gauges of(ToDoubleFunction<Measure> value) {
+            return new Gauges(value.applyAsDouble(COMPLETE), value.applyAsDouble(FIRST_REPORT));
+        }
+    }
+
+    /** Null if no member knows of an archive. */
+    static @Nullable ArchiveStatus of(Instant now, List<Gauges> members) {
+        long limit = now.plus(MAX_AHEAD).toEpochMilli();
+        long latest = 0;
+        long incomplete = 0;
+        for (Gauges member : members) {
+            boolean isComplete = member.complete() > 0;
+            long millis = Math.round((isComplete ? member.complete() : member.firstReport()) * 1000); // 0 for NaN
+            if (millis < limit) {
+                latest = Math.max(latest, millis);
+                incomplete = Math.max(incomplete, isComplete ? 0 : millis);
+            }
+        }
+        if (latest == 0) {
             return null;
         }
-        Instant since = Instant.ofEpochMilli(Math.round(seconds.getAsDouble() * 1000));
-        Duration age = since.isAfter(now) ? Duration.ZERO : Duration.between(since, now); // by another member's clock
-        return new ArchiveStatus(complete.isPresent() ? since : null, age);
+        Instant time = Instant.ofEpochMilli(latest);
+        return new ArchiveStatus(latest - incomplete > PRECISION.toMillis() ? time : null, age(time, now));
+    }
+
+    /** Zero if the time is from a clock that is ahead. */
+    static Duration age(Instant time, Instant now) {
+        return time.isAfter(now) ? Duration.ZERO : Duration.between(time, now);
     }
 }

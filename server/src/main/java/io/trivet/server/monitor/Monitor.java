@@ -7,6 +7,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.monitor.ArchiveStatus.Gauges;
 import io.trivet.server.monitor.History.LeaderChange;
 import io.trivet.server.monitor.History.Point;
 import io.trivet.server.raft.MemberReports;
@@ -170,13 +171,15 @@ public final class Monitor implements AutoCloseable {
 
     /** By this node's gauges now, and by the last reports of the other members. Null if no archiver is known. */
     public synchronized @Nullable ArchiveStatus archive() {
-        return ArchiveStatus.of(
-                now(),
-                gauge -> DoubleStream.concat(
-                        DoubleStream.of(metrics.read(gauge.selector())),
-                        members.entrySet().stream()
-                                .filter(member -> !member.getKey().equals(self))
-                                .mapToDouble(member -> gauge.of(member.getValue(), scheduler.nanoTime()))));
+        List<Gauges> all = new ArrayList<>();
+        all.add(Gauges.of(
+                gauge -> DoubleStream.of(metrics.read(gauge.selector())).sum()));
+        members.forEach((id, member) -> {
+            if (!id.equals(self)) {
+                all.add(Gauges.of(gauge -> gauge.of(member, scheduler.nanoTime())));
+            }
+        });
+        return ArchiveStatus.of(now(), all);
     }
 
     private Instant now() {

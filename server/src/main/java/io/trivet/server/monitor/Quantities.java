@@ -1,6 +1,7 @@
 package io.trivet.server.monitor;
 
 import io.trivet.server.metrics.Selector;
+import io.trivet.server.monitor.ArchiveStatus.Gauges;
 import io.trivet.server.monitor.Measure.Kind;
 import io.trivet.server.monitor.Quantity.Sample;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
@@ -70,7 +71,7 @@ final class Quantities {
                     ArchiveStatus.AGE_PROMQL, (now, history) -> archiveAge(now, true))
             .needing(ArchiveStatus.COMPLETE, ArchiveStatus.FIRST_REPORT);
 
-    /** An archive that has never been complete has no such age. */
+    /** An archive that is not complete has no such age. */
     static final Quantity COMPLETE_ARCHIVE_AGE = Quantity.ofCluster(
                     "time() - max(" + ArchiveStatus.COMPLETE.promql() + " > 0)",
                     (now, history) -> archiveAge(now, false))
@@ -125,7 +126,9 @@ final class Quantities {
     private static double archiveAge(Observation now, boolean countsIncomplete) {
         ArchiveStatus archive = ArchiveStatus.of(
                 now.time(),
-                gauge -> now.metrics().values().stream().mapToDouble(member -> gauge.of(member, now.nanoTime())));
+                now.metrics().values().stream()
+                        .map(member -> Gauges.of(gauge -> gauge.of(member, now.nanoTime())))
+                        .toList());
         return archive != null && (countsIncomplete || archive.complete() != null)
                 ? archive.age().toMillis() / 1e3
                 : Double.NaN;

@@ -278,11 +278,25 @@ class MonitorTest {
     }
 
     @Test
+    void when_aMemberHasMissedThatTheArchiveIsLost_orItsClockIsAhead_then_itHidesNothing() {
+        double lost = (double) now().getEpochSecond();
+        b.gauge(FIRST_REPORT, lost);
+        for (double offset : new double[] {-3_600, 0.5, 30 * 86_400}) {
+            c.gauge(COMPLETE, lost + offset);
+            scheduler.advance(ofMinutes(1));
+            assertNull(a.monitor.archive().complete());
+            assertEquals(Set.of(), firing());
+        }
+        scheduler.advance(ofSeconds(190));
+        assertEquals(Set.of("TrivetArchiveBehind"), firing());
+    }
+
+    @Test
     void when_anArchiveIsNeverComplete_then_itIsBehind_untilItIsForgotten() {
         b.gauge(FIRST_REPORT, (double) now().getEpochSecond());
         b.gauge(COMPLETE, 0);
         scheduler.advance(ofMinutes(5));
-        c.gauge(FIRST_REPORT, (double) now().getEpochSecond());
+        c.gauge(FIRST_REPORT, (double) now().minusSeconds(3_600).getEpochSecond());
         assertEquals(
                 List.of("TrivetBackupMissing"),
                 alerts().stream().map(Alert::name).toList());

@@ -1,7 +1,7 @@
 package io.trivet.server.http.access;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.service.ArchiveProgress;
+import io.trivet.server.monitor.ArchiveMonitor;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.KeyValueService;
@@ -30,6 +30,6 @@ public record Services(
         ClusterService cluster,
         BackupService backups,
         LogService log,
-        ArchiveProgress archive,
+        ArchiveMonitor archive,
         TokenService tokens,
         UsageService usage) {}

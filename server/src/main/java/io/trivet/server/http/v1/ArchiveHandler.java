@@ -58,13 +58,12 @@ public final class ArchiveHandler {
         String incarnation = json.requiredText("incarnation");
         String age = json.text("age");
         request.expectToLast();
-        services.archive()
-                .report(incarnation, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE));
-        return CompletableFuture.completedFuture(Response.empty(204, Map.of()));
+        return services.archive()
+                .report(incarnation, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE))
+                .thenApply(done -> Response.empty(204, Map.of()));
     }
 
     public CompletableFuture<Response> forget(Request ignored) {
-        services.archive().forget();
-        return CompletableFuture.completedFuture(Response.empty(204, Map.of()));
+        return services.archive().forget().thenApply(done -> Response.empty(204, Map.of()));
     }
 }

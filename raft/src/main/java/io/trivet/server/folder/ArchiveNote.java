@@ -1,0 +1,72 @@
+package io.trivet.server.folder;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code raft/archive.json}, which exists while the cluster has an archive. Earlier releases ignore it.
+ *
+ * @param incarnation the id of the {@link Formation} that it is about
+ * @param time up to when the archive is complete, or since when it is not
+ */
+public record ArchiveNote(String incarnation, boolean isComplete, Instant time) {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveNote.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int FORMAT = 1;
+
+    /** Null if the file is missing. An unusable file stops no node: it stands for an archive that is not complete since now. */
+    public static @Nullable ArchiveNote read(Path raft, Instant now) {
+        Path path = DataFiles.archive(raft);
+        try {
+            SmallFile<ArchiveNote> file = SmallFile.read(path, ArchiveNote::decode);
+            if (file.corruption() == null) {
+                return file.content();
+            }
+            LOG.warn("{} is corrupt, so the archive counts as not complete", path);
+        } catch (IOException e) {
+            LOG.warn("cannot read {}, so the archive counts as not complete: {}", path, Disk.reason(e));
+        }
+        return new ArchiveNote("", false, now);
+    }
+
+    private static ArchiveNote decode(byte[] bytes) throws IOException {
+        JsonNode json = JSON.readTree(bytes);
+        Instant time = Damage.time(json, "time");
+        if (json.path("format").asInt() != FORMAT || time.isBefore(Instant.EPOCH)) {
+            throw new IOException("its format or time is invalid");
+        }
+        return new ArchiveNote(
+                FormationJson.text(json, "incarnation"), json.path("complete").asBoolean(), time);
+    }
+
+    /** It is on disk when this returns. */
+    public void write(Path raft) throws IOException {
+        JsonNode json = JSON.createObjectNode()
+                .put("format", FORMAT)
+                .put("incarnation", incarnation)
+                .put("complete", isComplete)
+                .put("time", time.toString());
+        Disk.replace(DataFiles.archive(raft), JSON.writeValueAsBytes(json));
+    }
+
+    public static void delete(Path raft) throws IOException {
+        Files.deleteIfExists(DataFiles.archive(raft));
+        Disk.sync(raft);
+    }
+
+    /** Copies the note of a data directory, if it has one, to a {@code raft} directory that replaces its own. */
+    public static void copy(Path root, Path newRaft) throws IOException {
+        ArchiveNote note = read(DataFiles.raft(root), Instant.now());
+        if (note != null) {
+            note.write(newRaft);
+        }
+    }
+}
