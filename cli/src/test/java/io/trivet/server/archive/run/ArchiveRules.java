@@ -12,7 +12,7 @@ import io.trivet.server.archive.replay.Extraction;
 import io.trivet.server.archive.replay.Goal;
 import io.trivet.server.archive.replay.Session;
 import io.trivet.server.archive.replay.Verifier;
-import io.trivet.server.archive.run.ArchiveWorld.Key;
+import io.trivet.server.archive.run.ArchiveWorld.KeyPair;
 import io.trivet.server.archive.run.ArchiveWorld.State;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.backup.Target;
@@ -86,7 +86,7 @@ final class ArchiveRules {
     }
 
     private void checkComplete(PlayedArchiver archiver) throws Exception {
-        Key key = Key.of(archiver);
+        KeyPair key = KeyPair.of(archiver);
         State current = world.current(archiver.cluster);
         Instant due = world.production.realTime().minus(ArchiveWorld.BASE_EVERY).minus(ArchiveWorld.MINUTES);
         require(
@@ -195,7 +195,7 @@ final class ArchiveRules {
                                         stamp -> stamp.index() == timeline.end().index()));
         List<String> lines = new ArrayList<>();
         try {
-            new Verifier(session(Key.values()), lines::add).run(null);
+            new Verifier(session(KeyPair.values()), lines::add).run(null);
             require(areEndsRestorable, "2: verify passes: " + lines);
         } catch (ArchiveException e) {
             require(
@@ -251,8 +251,8 @@ final class ArchiveRules {
         return world.states.get(name.end().stamp());
     }
 
-    private static Key key(ObjectName name) {
-        return Key.FIRST.opens(name) ? Key.FIRST : Key.SECOND;
+    private static KeyPair key(ObjectName name) {
+        return KeyPair.FIRST.opens(name) ? KeyPair.FIRST : KeyPair.SECOND;
     }
 
     private boolean isIntact(ObjectName name) {
@@ -266,17 +266,17 @@ final class ArchiveRules {
     private boolean isOneHistory(TimelineId timeline) {
         List<Stamp> longest = objects(timeline)
                 .map(name -> state(name).writes())
-                .max(Comparator.comparing(List::size))
+                .max(Comparator.comparingInt(List::size))
                 .orElse(List.of());
         return objects(timeline).allMatch(name -> longest.contains(name.end().stamp()));
     }
 
     /** @param key null for both */
-    private Set<Stamp> restorable(TimelineId timeline, Key key) {
+    private Set<Stamp> restorable(TimelineId timeline, KeyPair key) {
         return restorable(timeline, key, name -> true);
     }
 
-    private Set<Stamp> restorable(TimelineId timeline, Key key, Predicate<ObjectName> counts) {
+    private Set<Stamp> restorable(TimelineId timeline, KeyPair key, Predicate<ObjectName> counts) {
         return reach(objects(timeline)
                 .filter(name -> isIntact(name) && (key == null || key.opens(name)))
                 .filter(counts));
@@ -295,7 +295,7 @@ final class ArchiveRules {
         return reached;
     }
 
-    private Session session(Key... keys) throws IOException {
+    private Session session(KeyPair... keys) throws IOException {
         Path file = Files.write(
                 work.path().resolve("keys"),
                 Stream.of(keys).map(key -> key.secret).toList());
@@ -308,7 +308,7 @@ final class ArchiveRules {
     }
 
     /** Requires each extract to be a store that a cluster has had. */
-    private Outcome extract(TimelineId timeline, Key key, Goal goal) throws Exception {
+    private Outcome extract(TimelineId timeline, KeyPair key, Goal goal) throws Exception {
         Path file = work.path().resolve("extract");
         Path directory = work.newFile();
         try {

@@ -24,7 +24,7 @@ final class ArchiveWorld {
     static final Duration MINUTES = Duration.ofMinutes(5);
     private static final Duration MONTH = Duration.ofDays(30);
 
-    enum Key {
+    enum KeyPair {
         FIRST(
                 "age1r5mjl6h07w3kpy657u8swprru795tu99cjg7gx5334y9xcmzy32q9d2j60",
                 "AGE-SECRET-KEY-1X5VKSTV7ATYM6XYKH4KG9ESRELFJNLLMKYS8GT5QZ2AFVHN84D4ST6G9X4"),
@@ -36,13 +36,13 @@ final class ArchiveWorld {
         final String secret;
         final String fingerprint;
 
-        Key(String recipient, String secret) {
+        KeyPair(String recipient, String secret) {
             this.recipient = recipient;
             this.secret = secret;
             this.fingerprint = Recipients.of(List.of(recipient)).fingerprint();
         }
 
-        static Key of(PlayedArchiver archiver) {
+        static KeyPair of(PlayedArchiver archiver) {
             return archiver.policy.recipients().fingerprint().equals(FIRST.fingerprint) ? FIRST : SECOND;
         }
 
@@ -125,7 +125,7 @@ final class ArchiveWorld {
         bucket.clock = production::realTime;
         bucket.refusesPut = name -> doBasesFail && name.matches(".*/" + production.incarnation + "-[0-9]+/base/.*");
         remember(production);
-        start("first", production, Key.FIRST);
+        start("first", production, KeyPair.FIRST);
     }
 
     /** Lets it happen, and then the archivers run until they have uploaded. */
@@ -147,7 +147,7 @@ final class ArchiveWorld {
             case ELECT -> production.elect();
             case COMPACT -> production.compact();
             case KILL -> archivers.remove("first");
-            case RESTART -> start("first", production, Key.FIRST);
+            case RESTART -> start("first", production, KeyPair.FIRST);
             case ROLL_BACK -> undo(1 + random.nextInt(3));
             case REWRITE -> {
                 undo(1);
@@ -159,11 +159,11 @@ final class ArchiveWorld {
             case CLONE, CLONE_RESTORED -> {
                 clone = new PlayedCluster(production);
                 clone.incarnation = event == Event.CLONE ? production.incarnation : "c" + ++incarnations;
-                start("clone", clone, Key.FIRST);
+                start("clone", clone, KeyPair.FIRST);
             }
             case CLONE_WRITES -> write(clone == null ? production : clone);
-            case SECOND_ARCHIVER -> start("second", production, Key.FIRST);
-            case SECOND_KEY -> start("second", production, Key.SECOND);
+            case SECOND_ARCHIVER -> start("second", production, KeyPair.FIRST);
+            case SECOND_KEY -> start("second", production, KeyPair.SECOND);
             case SECOND_ENDS -> archivers.keySet().retainAll(Set.of("first"));
             case WRITE_AHEAD -> writeUnder(MONTH, Duration.ZERO);
             case WRITE_BEHIND -> writeUnder(MONTH.negated(), Duration.ZERO);
@@ -190,7 +190,7 @@ final class ArchiveWorld {
         calm = calm.plus(time);
     }
 
-    private void start(String name, PlayedCluster cluster, Key key) {
+    private void start(String name, PlayedCluster cluster, KeyPair key) {
         Policy policy = new Policy(Recipients.of(List.of(key.recipient)), Duration.ofSeconds(10), BASE_EVERY, KEEP);
         archivers.put(name, new PlayedArchiver(cluster, bucket, work, policy));
     }
