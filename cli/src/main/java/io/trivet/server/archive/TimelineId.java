@@ -33,6 +33,10 @@ public record TimelineId(String cluster, String incarnation, int number) {
         return this + "/";
     }
 
+    public boolean succeeds(TimelineId other) {
+        return cluster.equals(other.cluster) && incarnation.equals(other.incarnation) && number > other.number;
+    }
+
     @Override
     public String toString() {
         return prefix(cluster) + incarnation + "-" + number;

@@ -4,6 +4,7 @@ import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -31,6 +32,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,19 +50,11 @@ public final class DirectoryBucket implements Bucket {
 
     private static final int MAX_ATTEMPTS = 20;
 
+    private static final Comparator<String> ORDER =
+            Comparator.comparing(name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
     private final Path root;
     private final Set<Path> skipped = ConcurrentHashMap.newKeySet();
-
-    /** @param name ends with a slash for a directory, which gives the order of S3 */
-    private record Entry(String name, Path path, BasicFileAttributes attributes, String version) {
-        static final Comparator<Entry> ORDER =
-                Comparator.comparing(entry -> entry.name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
-    }
-
-    @FunctionalInterface
-    private interface Visitor {
-        void visit(Entry file) throws IOException;
-    }
 
     /** @param root is never created: if it is missing, its disk may not be mounted */
     public DirectoryBucket(Path root) {
@@ -204,26 +199,25 @@ public final class DirectoryBucket implements Bucket {
     @Override
     public void list(String prefix, String from, Listing listing) throws IOException {
         walk(prefix, from, file -> {
-            if (!PART.matcher(file.name).matches()) {
-                Instant modified = file.attributes.lastModifiedTime().toInstant();
-                listing.accept(new Item(file.name, file.attributes.size(), modified, file.version));
+            if (!PART.matcher(file.name()).matches()) {
+                listing.accept(file);
             }
         });
     }
 
-    private void walk(String prefix, String from, Visitor visitor) throws IOException {
+    private void walk(String prefix, String from, Listing visitor) throws IOException {
         requireRoot();
         walk(prefix, from, root.resolve(prefix), new HashSet<>(), visitor);
         requireRoot(); // or the rest has only seemed to be deleted
     }
 
     /** @param above the directories on the way here, to which a symbolic link may lead back */
-    private void walk(String prefix, String from, Path directory, Set<Path> above, Visitor visitor) throws IOException {
+    private void walk(String prefix, String from, Path directory, Set<Path> above, Listing visitor) throws IOException {
         Path real;
-        List<Entry> entries;
+        List<String> children;
         try {
             real = directory.toRealPath();
-            entries = entries(prefix, from, directory);
+            children = children(directory);
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException e) {
@@ -232,11 +226,15 @@ public final class DirectoryBucket implements Bucket {
         if (!above.add(real)) {
             return;
         }
-        for (Entry entry : entries) {
-            if (entry.attributes.isRegularFile()) {
-                visitor.visit(entry);
-            } else if (entry.attributes.isDirectory() && !isForeign(prefix, entry.path)) {
-                walk(entry.name, from, entry.path, above, visitor);
+        for (String child : children) {
+            String name = prefix + child;
+            if (name.compareTo(from) >= 0 || from.startsWith(name)) {
+                Item file = item(name);
+                if (file != null) {
+                    visitor.accept(file);
+                } else if (name.endsWith("/") && !isForeign(prefix, root.resolve(name))) {
+                    walk(name, from, root.resolve(name), above, visitor);
+                }
             }
         }
         above.remove(real);
@@ -262,21 +260,31 @@ public final class DirectoryBucket implements Bucket {
         }
     }
 
-    private static List<Entry> entries(String prefix, String from, Path directory) throws IOException {
-        List<Entry> entries = new ArrayList<>();
-        for (Path child : Disk.list(directory)) {
-            try {
-                BasicFileAttributes attributes = Files.readAttributes(child, BasicFileAttributes.class);
-                String name = prefix + child.getFileName() + (attributes.isDirectory() ? "/" : "");
-                if (name.compareTo(from) >= 0 || from.startsWith(name)) {
-                    entries.add(new Entry(name, child, attributes, version(child)));
-                }
-            } catch (NoSuchFileException e) {
-                // deleted or renamed meanwhile
-            }
+    /** Only names, because a day may have 100,000. Those of directories end with a slash, which gives the order of S3. */
+    private static List<String> children(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.map(child -> child.getFileName() + (Files.isDirectory(child) ? "/" : ""))
+                    .filter(child -> child.indexOf('\uFFFD') < 0) // no archive has a name that cannot be decoded
+                    .sorted(ORDER)
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
-        entries.sort(Entry.ORDER);
-        return entries;
+    }
+
+    /** Null unless it is a file, and still there. */
+    private @Nullable Item item(String name) throws BucketException {
+        Path path = root.resolve(name);
+        try {
+            BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+            return file.isRegularFile()
+                    ? new Item(name, file.size(), file.lastModifiedTime().toInstant(), version(path))
+                    : null;
+        } catch (NoSuchFileException e) {
+            return null;
+        } catch (IOException e) {
+            throw failure("cannot list " + Disk.parent(path), e);
+        }
     }
 
     @Override
@@ -296,9 +304,8 @@ public final class DirectoryBucket implements Bucket {
     public void deleteAbandoned(String prefix) throws IOException {
         Instant limit = Instant.now().minus(ABANDONED_AFTER);
         walk(prefix, "", file -> {
-            if (PART.matcher(file.name).matches()
-                    && file.attributes.lastModifiedTime().toInstant().isBefore(limit)) {
-                delete(file.name);
+            if (PART.matcher(file.name()).matches() && file.modified().isBefore(limit)) {
+                delete(file.name());
             }
         });
     }

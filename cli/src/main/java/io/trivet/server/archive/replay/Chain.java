@@ -99,6 +99,37 @@ final class Chain implements AutoCloseable {
         }
     }
 
+    /** A base of a copy of the cluster must not hide that the log has other entries. */
+    static void requireUndisputed(Archive archive, Catalog catalog, ObjectName base)
+            throws DamageException, ArchiveException {
+        try (Segments covering = new Segments(archive, catalog.days(base.timeline()), base.after() - 1, base.after())) {
+            while (covering.nextAfter() < base.after()) {
+                Segments.Pending next = covering.next();
+                Segment segment;
+                try {
+                    segment = next.await();
+                } catch (DamageException e) {
+                    continue; // it proves nothing
+                }
+                if (!lastUpTo(segment, base.after()).equals(base.end().stamp())) {
+                    throw conflict(base, next.name());
+                }
+            }
+        }
+    }
+
+    private static DamageException conflict(ObjectName one, ObjectName other) {
+        return new DamageException(
+                Kind.CONFLICT,
+                one + " and " + other
+                        + " have different entries at the same index; has a copy of the cluster archived here?");
+    }
+
+    private static Stamp lastUpTo(Segment segment, long index) {
+        int count = countUpTo(segment.entries(), index);
+        return count == 0 ? segment.previous() : Stamp.of(segment.entries().get(count - 1));
+    }
+
     private void add(Segments.Pending pending) throws DamageException, ArchiveException {
         ObjectName name = pending.name();
         Segment segment;
@@ -119,18 +150,13 @@ final class Chain implements AutoCloseable {
         if (known != null
                 && !between(segment.entries(), passed, shared)
                         .equals(between(known.segment().entries(), passed, shared))) {
-            throw new DamageException(
-                    Kind.CONFLICT,
-                    known.name() + " and " + name
-                            + " have different entries at the same index, so a copy of the cluster has written one of them");
+            throw conflict(known.name(), name);
         }
         furthest = name.end().index() > shared ? new Furthest(name, segment) : known;
     }
 
     private void requireLink(ObjectName name, Segment segment) throws DamageException {
-        int before = countUpTo(segment.entries(), passed);
-        if (!reached.equals(
-                before == 0 ? segment.previous() : Stamp.of(segment.entries().get(before - 1)))) {
+        if (!reached.equals(lastUpTo(segment, passed))) {
             throw new DamageException(
                     Kind.CORRUPT,
                     name + " is of another history: it does not continue entry " + reached.index() + " of term "

@@ -88,7 +88,7 @@ public final class Extraction {
 
     private Timeline choose(Catalog catalog, List<Timeline> timelines) throws ArchiveException {
         if (goal instanceof Goal.Latest) {
-            Catalog.only(timelines, "have a latest point");
+            Catalog.only(timelines, "could be meant");
         }
         List<Timeline> having =
                 timelines.stream().filter(timeline -> rangeIn(timeline) != null).toList();
@@ -133,7 +133,7 @@ public final class Extraction {
                 .flatMap(timeline -> timeline.ranges().stream())
                 .toList();
         if (ranges.isEmpty()) {
-            return ": it has no base yet";
+            return ": it has no base";
         }
         boolean isLater = ranges.stream().allMatch(range -> goal.positionOf(Points.end(range)) < goal.position());
         return isLater ? ", which ends with its last archived write" : "";
@@ -152,7 +152,7 @@ public final class Extraction {
             nearest.before(timeline, reached);
         }
         for (ObjectName base : timeline.bases()) {
-            if (!tried.contains(base) && opens(base)) {
+            if (!tried.contains(base) && opens(catalog, base)) {
                 nearest.after(timeline, base.end());
                 break;
             }
@@ -160,8 +160,9 @@ public final class Extraction {
         return nearest.refusal(goal + " cannot be restored: " + damage.text(), damage);
     }
 
-    private boolean opens(ObjectName base) throws ArchiveException {
+    private boolean opens(Catalog catalog, ObjectName base) throws ArchiveException {
         try {
+            Chain.requireUndisputed(session.archive(), catalog, base);
             Replica.open(session.archive(), base, session.work(), session.progress())
                     .close();
             return true;
@@ -196,6 +197,12 @@ public final class Extraction {
             throw new ArchiveException(
                     ExitCode.BACKUP,
                     "at " + goal + ", migrate had copied only a part of etcd's keys; choose a later point");
+        }
+        if (catalog.timelines().stream().anyMatch(other -> other.id().succeeds(timeline.id()))) {
+            session.notes()
+                    .accept(
+                            "WARNING: a cluster has left the timeline " + timeline.id()
+                                    + ", so its last writes may be rolled back, or those of a copy; check them with archive changes");
         }
         long bump = Math.max(0, catalog.highestRevision() - store.revision()) + Restore.DEFAULT_BUMP;
         Path checkpoint = replay.replica().checkpoint(version, time);

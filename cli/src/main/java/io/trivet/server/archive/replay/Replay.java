@@ -43,6 +43,7 @@ final class Replay implements AutoCloseable {
         Map<ObjectName, DamageException> failures = new LinkedHashMap<>();
         for (int i = bases.size() - 1; i >= 0; i--) {
             try {
+                Chain.requireUndisputed(session.archive(), catalog, bases.get(i));
                 Replica replica = Replica.open(session.archive(), bases.get(i), session.work(), session.progress());
                 Replay replay = new Replay(session, catalog, range, bases.get(i), replica);
                 failures.values()
@@ -78,7 +79,7 @@ final class Replay implements AutoCloseable {
     }
 
     private void noteBypassed(ObjectName name, DamageException damage) {
-        if (!name.isBase() && notes++ < MAX_NOTES) {
+        if (!name.isBase() && damage.kind() != DamageException.Kind.LOCKED && notes++ < MAX_NOTES) {
             session.notes().accept(damage.text() + "; other segments have its entries");
         }
     }

@@ -61,7 +61,7 @@ final class Segments implements AutoCloseable {
     private final Queue<Pending> ahead = new ArrayDeque<>();
     private final ExecutorService readers = Threads.pool("archive-reader", THREADS);
 
-    /** Those that end after one index and not after another. */
+    /** Those that end after one index and begin before another. */
     Segments(Archive archive, Collection<Day> days, long after, long last) {
         this.archive = archive;
         this.after = after;
@@ -99,7 +99,7 @@ final class Segments implements AutoCloseable {
                 && (listed.isEmpty()
                         || days.element().after() <= listed.element().name().after())) {
             Archive.list(archive.bucket(), days.remove().prefix(), ObjectName.listing((name, item) -> {
-                if (name.end().index() > after && name.end().index() <= last) {
+                if (name.end().index() > after && name.after() < last) {
                     listed.add(new Listed(name, Math.min(LONGEST_BYTES, item.bytes() * MAX_INFLATION)));
                 }
             }));

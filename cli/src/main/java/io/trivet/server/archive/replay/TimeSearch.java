@@ -165,9 +165,11 @@ final class TimeSearch {
         if (isAmbiguous || isBehind || !isCovered || other != null) {
             throw new ArchiveException(
                     ExitCode.BACKUP,
-                    goal + " is ambiguous, because a clock was wrong: the log reaches that time by --revision "
+                    goal + " is ambiguous, because a clock was wrong: the nearest point is --revision "
                             + store.revision() + option
-                            + (other == null ? "" : " and also around revision " + other.revision())
+                            + (other == null
+                                    ? ""
+                                    : ", but the log also passes that time around revision " + other.revision())
                             + "; find the revision with archive changes");
         }
     }

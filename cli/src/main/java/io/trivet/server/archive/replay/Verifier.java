@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * end. After an unusable object it reads on, and replays again from the next base. One thread, once.
  */
 public final class Verifier {
-    private static final String ADVICE =
-            "\nrestart the archiver to get a new base; delete a timeline that is of no more use, or choose another with --timeline";
-
     private final Session session;
     private final Consumer<String> report;
 
@@ -58,29 +55,32 @@ public final class Verifier {
             report.accept(
                     "timeline " + timeline.id() + (isOpen ? " has no base, so nothing of it can be restored" : ""));
             for (Range range : timeline.ranges()) {
-                verify(catalog, range);
+                isOpen = !verify(catalog, range);
                 ranges++;
                 Gap gap = Gap.after(range, timeline);
                 if (gap != null) {
                     gaps++;
-                    isOpen = gap.isOpen();
+                    isOpen = true;
                     report.accept("  gap: " + gap);
                 }
             }
             if (isOpen) {
-                exitCode = ExitCode.BACKUP;
-                failures.add("the end of " + timeline.id() + " cannot be restored");
+                exitCode = problems == 0 ? ExitCode.BACKUP : exitCode;
+                failures.add(
+                        "the end of " + timeline.id()
+                                + " cannot be restored; if it is in use, restart its archiver to get a new base, or else choose another with --timeline");
             }
         }
         if (problems > 0) {
-            failures.add("the archive has " + count(problems, "problem"));
+            failures.add("the archive has " + count(problems, "problem")
+                    + (failures.isEmpty() && locked == 0 ? ", but the replay reaches its latest point" : "")
+                    + "; they are reported until they expire or are deleted");
         }
-        String advice = failures.isEmpty() ? "" : ADVICE;
         if (locked > 0) {
             failures.add("no --identity has the key for " + count(locked, "object"));
         }
         if (!failures.isEmpty()) {
-            throw new ArchiveException(exitCode, String.join(", and ", failures) + advice);
+            throw new ArchiveException(exitCode, String.join("\n", failures));
         }
         report.accept("verified " + count(ranges, "range") + ", with " + count(gaps, "gap"));
     }
@@ -89,7 +89,9 @@ public final class Verifier {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private void verify(Catalog catalog, Range range) throws ArchiveException {
+    /** Returns false if a problem keeps the replay from the end. */
+    private boolean verify(Catalog catalog, Range range) throws ArchiveException {
+        int known = problems;
         int before = problems + locked;
         ObjectName first = range.bases().get(0);
         compared = 0;
@@ -108,6 +110,7 @@ public final class Verifier {
             report.accept("  " + (problems + locked == before ? "intact: " : "NOT intact: ") + Points.text(range) + ", "
                     + count(range.bases().size(), "base") + ", " + count(chain.count(), "segment") + ", "
                     + count(compared, "digest") + " compared");
+            return replica != null || problems == known;
         } finally {
             discard();
         }

@@ -23,11 +23,12 @@ final class Inspector {
     static final Duration EVERY = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
-    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Duration IDLE = Duration.ofMillis(250);
+    private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Item MISSING = new Item("", -1, Instant.EPOCH, "");
 
-    /** With the backoff, that is about 15 s. A listing may lag, and a read may fail by chance. */
-    private static final int ATTEMPTS = 7;
+    /** A listing may lag, and a read may fail by chance. */
+    private static final int ATTEMPTS = 4;
 
     private final Supplier<@Nullable Session> current;
     private final Bucket bucket;
@@ -44,7 +45,7 @@ final class Inspector {
     Duration step() throws IOException {
         Session session = current.get();
         Session.Base base = session == null ? null : session.base();
-        if (session == null || base == null) {
+        if (session == null || base == null || !session.needsInspection()) {
             return IDLE;
         }
         List<Upload> needed = new ArrayList<>(session.segments());
@@ -57,21 +58,27 @@ final class Inspector {
                         upload,
                         listed.getOrDefault(upload.name(), MISSING),
                         base.isReadable(),
-                        i == 0 || i == needed.size() - 1);
+                        i == 0 || i == needed.size() - 1 || upload.equals(suspect));
             } catch (IOException e) {
                 attempts = upload.equals(suspect) ? attempts + 1 : 1;
                 suspect = upload;
+                session.doubt();
                 if (attempts < ATTEMPTS) {
-                    throw e;
+                    return RETRY;
                 }
-                LOG.warn("the archive is not complete until it has a new base: {}", Loop.reason(e));
                 session.lost(upload);
+                LOG.warn(
+                        "the archive needs a new base, and earlier points may be lost: {}{}",
+                        Loop.reason(e),
+                        session.mayRepair()
+                                ? ""
+                                : "; after so many losses, that waits up to an hour, or for a restart");
                 return IDLE;
             }
         }
         suspect = null;
         session.inspected();
-        return EVERY;
+        return IDLE;
     }
 
     /** Lists the bases, and the log from the first day that is needed. */

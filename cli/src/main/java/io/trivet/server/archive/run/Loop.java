@@ -1,5 +1,6 @@
 package io.trivet.server.archive.run;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -17,9 +18,6 @@ final class Loop {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
-
-    /** A failed step may have loaded the nodes. They rest so many times as long. */
-    private static final int REST = 4;
 
     /** Some work, which may be repeated after it has failed. */
     @FunctionalInterface
@@ -39,6 +37,7 @@ final class Loop {
     private Duration backoff = Duration.ZERO;
 
     private long warnedAt;
+    private int rest;
 
     /**
      * @param task continues "cannot …"
@@ -52,6 +51,13 @@ final class Loop {
         this.thread = new Thread(this::run, "trivet-archive: " + task);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((ended, failure) -> crash.completeExceptionally(failure));
+    }
+
+    /** For steps that load the nodes: after a failure, those rest at least so many times as long. */
+    @CanIgnoreReturnValue
+    Loop resting(int factor) {
+        rest = factor;
+        return this;
     }
 
     void start() {
@@ -88,10 +94,8 @@ final class Loop {
                 warnedAt = clocks.nanoTime();
             }
             Duration doubled = backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2);
-            Duration wanted =
-                    Collections.max(List.of(doubled, clocks.since(begun).multipliedBy(REST)));
-            backoff = Collections.min(List.of(wanted, longestBackoff));
-            return backoff;
+            backoff = Collections.min(List.of(doubled, longestBackoff));
+            return Collections.max(List.of(backoff, clocks.since(begun).multipliedBy(rest)));
         }
     }
 

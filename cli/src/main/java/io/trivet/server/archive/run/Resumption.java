@@ -7,16 +7,12 @@ import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +26,7 @@ record Resumption(
     private static final int FORK_NUMBERS = 50;
 
     /**
-     * Prefers a timeline whose end the cluster has. Otherwise a new archiver tries the one that was written last.
+     * Prefers a timeline whose end the cluster has. Otherwise a new archiver tries the only one, but does not guess among several.
      *
      * @param head begins at the cluster's last entry
      * @param left has entries that the cluster lacks; null if there was no session in this incarnation
@@ -39,13 +35,12 @@ record Resumption(
             throws IOException, MemberException {
         NavigableMap<Integer, Point> ends = new TreeMap<>();
         Map<Integer, Point> ownEnds = new HashMap<>();
-        Map<Integer, Instant> written = new HashMap<>();
+
         int least = left == null ? 1 : left.id().number() + 1;
         bucket.list(TimelineId.prefix(head.cluster()), ObjectName.listing((name, item) -> {
             int number = name.timeline().number();
             if (Follower.isOf(name.timeline(), head) && number >= least) {
                 ends.merge(number, name.end(), Point::max);
-                written.merge(number, item.modified(), BinaryOperator.maxBy(Comparator.naturalOrder()));
                 if (policy.owns(name)) {
                     ownEnds.merge(number, name.end(), Point::max);
                 }
@@ -53,9 +48,8 @@ record Resumption(
         }));
         Stamp last = Follower.previous(head);
         int number = ends.isEmpty() ? least : ends.lastKey() + 1;
-        if (left == null && !ends.isEmpty()) {
-            number = Collections.max(
-                    ends.descendingKeySet(), Comparator.comparing(one -> written.getOrDefault(one, Instant.MIN)));
+        if (left == null && ends.size() == 1) {
+            number = ends.firstKey();
         } else if (left != null && left.history().isForked()) {
             number += new SplittableRandom(last.wallMillis() + number).nextInt(FORK_NUMBERS);
         }

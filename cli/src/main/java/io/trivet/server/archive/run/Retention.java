@@ -36,6 +36,8 @@ final class Retention {
     private final Bucket bucket;
     private final Policy policy;
     private final Clocks clocks;
+    private @Nullable Base seen;
+    private long seenAt;
 
     Retention(Supplier<@Nullable Session> current, Bucket bucket, Policy policy, Clocks clocks) {
         this.current = current;
@@ -61,7 +63,7 @@ final class Retention {
             }
         }));
         bases.sort(Comparator.comparingLong(base -> base.name().after()));
-        int oldest = session.history().isForked() ? -1 : oldestKept(bases);
+        int oldest = session.history().isForked() ? -1 : oldestKept(session, bases);
         if (oldest >= 0) {
             long index = bases.get(oldest).name().after();
             List<ObjectName> expired =
@@ -69,7 +71,7 @@ final class Retention {
             ends.values().removeIf(end -> end >= index);
             delete(
                     prefix,
-                    name -> ends.containsKey(name.fingerprint())
+                    name -> (ends.containsKey(name.fingerprint()) && name.end().index() < index)
                             || (name.isBase()
                                     ? expired.contains(name)
                                     : policy.owns(name) && name.end().index() <= index));
@@ -84,9 +86,9 @@ final class Retention {
 
     /**
      * The place of a base that is before the window by both its times; -1 if there is none. The window ends with the newest base, but not
-     * long after the one before. So no jump of the clocks expires the archive at once.
+     * long after the one before. From there it moves by the monotonic clock. So one base under wrong clocks expires little.
      */
-    private int oldestKept(List<Base> bases) {
+    private int oldestKept(Session session, List<Base> bases) {
         Duration keep = policy.keep();
         int last = bases.size() - LEAST_BASES;
         if (keep == null || last < 0) {
@@ -94,12 +96,17 @@ final class Retention {
         }
         Instant now = clocks.now();
         Instant expected = bases.get(last).earlier().plus(policy.baseEvery().multipliedBy(2));
-        Instant start = Collections.min(List.of(now, bases.get(last + 1).earlier(), expected))
-                .minus(keep);
+        Base newest = bases.get(last + 1);
+        if (!newest.equals(seen)) {
+            seen = newest;
+            seenAt = clocks.nanoTime();
+        }
+        Instant end = Collections.min(List.of(newest.earlier(), expected)).plus(clocks.since(seenAt));
+        Instant start = Collections.min(List.of(now, end)).minus(keep);
         int oldest = -1;
         for (int i = 0; i <= last; i++) {
             Base base = bases.get(i);
-            if (!base.later().isAfter(start)) {
+            if (!base.later().isAfter(start) && !session.isLost(base.name())) {
                 oldest = i;
             } else if (base.earlier().isAfter(start) && !base.earlier().isAfter(now)) {
                 break;

@@ -1,10 +1,11 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.TimelineId;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -30,6 +31,9 @@ final class Session {
 
     private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(10);
 
+    /** While the cluster was quiet for so long, a copy of it may have joined the timeline. */
+    private static final Duration QUIET = Duration.ofSeconds(15);
+
     /** @param isReadable false if the archiver may only write */
     record Base(Upload upload, long savedAt, boolean isReadable) {
         long index() {
@@ -54,7 +58,12 @@ final class Session {
     /** For entries that may not be stored yet: the last moment at which each was the cluster's last. */
     private final NavigableMap<Long, Long> caughtUp = new TreeMap<>();
 
-    private final List<Long> losses = new ArrayList<>();
+    private final Map<ObjectName, Long> losses = new HashMap<>();
+
+    /** Until an inspection passes. */
+    private boolean isDoubted;
+
+    private long uploadedAt;
     private @Nullable Long completeAt;
     private long inspectedAt;
     private boolean hasBaseFailed;
@@ -62,6 +71,7 @@ final class Session {
     Session(TimelineId id, Clocks clocks) {
         this.id = id;
         this.clocks = clocks;
+        this.uploadedAt = clocks.nanoTime();
     }
 
     TimelineId id() {
@@ -96,6 +106,10 @@ final class Session {
     }
 
     synchronized void uploaded(Upload segment) {
+        if (clocks.hasPassed(QUIET, uploadedAt)) {
+            doubt();
+        }
+        uploadedAt = clocks.nanoTime();
         segments.add(segment);
         logBytes += segment.bytes();
         stored = Math.max(stored, segment.name().end().index());
@@ -128,14 +142,34 @@ final class Session {
         return List.copyOf(segments);
     }
 
+    synchronized void doubt() {
+        isDoubted = true;
+    }
+
+    synchronized boolean needsInspection() {
+        return isDoubted || clocks.hasPassed(Inspector.EVERY, inspectedAt);
+    }
+
     synchronized void inspected() {
         inspectedAt = clocks.nanoTime();
+        isDoubted = false;
+    }
+
+    synchronized boolean isLost(ObjectName name) {
+        return losses.containsKey(name);
+    }
+
+    synchronized boolean mayRepair() {
+        return losses.values().stream()
+                        .filter(loss -> !clocks.hasPassed(Duration.ofHours(1), loss))
+                        .count()
+                <= REPAIRS_PER_HOUR;
     }
 
     synchronized void lost(Upload upload) {
         base = base != null && base.upload().equals(upload) ? null : base;
         skipTo(upload.name().end().index());
-        losses.add(clocks.nanoTime());
+        losses.put(upload.name(), clocks.nanoTime());
     }
 
     /**
@@ -148,6 +182,7 @@ final class Session {
             completeAt = null;
         } else if (newest != null
                 && !hasBaseFailed
+                && !isDoubted
                 && !clocks.hasPassed(Inspector.EVERY.multipliedBy(2), inspectedAt)) {
             completeAt = newest.getValue();
             caughtUp.headMap(newest.getKey(), true).clear();
@@ -156,9 +191,8 @@ final class Session {
     }
 
     synchronized boolean needsBase(Duration every) {
-        losses.removeIf(loss -> clocks.hasPassed(Duration.ofHours(1), loss));
         if (base == null) {
-            return losses.size() <= REPAIRS_PER_HOUR;
+            return mayRepair();
         }
         return hasBaseFailed
                 || (!segments.isEmpty() && clocks.hasPassed(every, base.savedAt()))

@@ -162,6 +162,7 @@ class ArchiverTest {
         assertEquals(Duration.ZERO, archiver.age());
         assertEquals(1, cluster.backups);
         bucket.objects.clear();
+        cluster.pass(Inspector.EVERY);
         settle();
         assertEquals(2, cluster.backups);
     }
@@ -172,6 +173,7 @@ class ArchiverTest {
         cluster.put("one");
         settle();
         bucket.modified.replaceAll((name, time) -> time.plusSeconds(1));
+        cluster.pass(Inspector.EVERY);
         bucket.unreadable.addAll(bucket.objects.keySet());
         archiver.run(TICK);
         bucket.unreadable.clear();
@@ -460,6 +462,7 @@ class ArchiverTest {
         cluster.put("one");
         settle();
         bucket.objects.clear();
+        cluster.pass(Inspector.EVERY);
 
         settle();
         assertEquals(List.of("aa-1 2..2"), ranges());

@@ -108,7 +108,7 @@ class DamagedArchiveTest extends WithHistory {
 
         history.puts("a", "b");
         history.segment();
-        commands.run("verify").expect(8, "shop/def-1 has no base", "restart the archiver");
+        commands.run("verify").expect(8, "shop/def-1 has no base", "restart its archiver");
         commands.run("verify --timeline abc").expect(0);
     }
 
@@ -246,7 +246,7 @@ class DamagedArchiveTest extends WithHistory {
             corrupt(object);
         }
 
-        Result result = commands.run("verify").expect(8, "has 4 problems", "1 digest compared");
+        Result result = commands.run("verify").expect(8, "has 4 problems, but the replay reaches", "1 digest compared");
 
         damaged.forEach(object -> result.expect(8, name(object) + " is corrupt"));
     }

@@ -49,7 +49,7 @@ class WrongClockTest extends WithHistory {
     void when_anEarlierEntryIsOfTheFuture_then_itsStateDoesNotPassForALaterTime() throws Exception {
         jumpAhead();
 
-        commands.extract("--at " + time(7)).expect(8, "is ambiguous", "--revision 2 ", "around revision 5");
+        commands.extract("--at " + time(7)).expect(8, "is ambiguous", "--revision 2,", "around revision 5");
         assertEquals(history.digest(1), commands.digest("--at " + end(1)));
         assertEquals(history.digest(8), commands.digest("--latest"));
     }

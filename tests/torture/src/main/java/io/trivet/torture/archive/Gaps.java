@@ -29,7 +29,7 @@ final class Gaps {
         }
         List<Span> compacted = gaps.stream()
                 .filter(gap -> !snapshots
-                        .subSet(gap.from().index(), false, gap.to().index(), true)
+                        .subSet(gap.from().index(), true, gap.to().index(), true)
                         .isEmpty())
                 .toList();
         return gaps.stream()

@@ -14,7 +14,8 @@ class GapsTest {
     @CsvSource({
         "saved a snapshot at index 101, 0",
         "loaded the snapshot at index 200, 0",
-        "saved a snapshot at index 100, 1",
+        "saved a snapshot at index 100, 0",
+        "saved a snapshot at index 99, 1",
         "saved a snapshot at index 201, 1",
         "applied index 150, 1"
     })

@@ -1,0 +1,196 @@
+package io.trivet.server.archive.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.WorkDirectory;
+import io.trivet.server.archive.age.Identities;
+import io.trivet.server.archive.replay.Archive;
+import io.trivet.server.archive.replay.Extraction;
+import io.trivet.server.archive.replay.Goal;
+import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.run.ArchiveWorld.Event;
+import io.trivet.server.archive.run.ArchiveWorld.KeyPair;
+import io.trivet.server.backup.FileTarget;
+import io.trivet.server.backup.Progress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sequences that the model does not draw, or does not judge. */
+@Tag("gate:backup")
+class ArchiveEdgesTest {
+    private final List<String> notes = new ArrayList<>();
+    private WorkDirectory work;
+    private ArchiveWorld world;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        work = WorkDirectory.create(directory);
+        world = new ArchiveWorld(work, new Random(1));
+        world.apply(Event.WRITE);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        work.close();
+    }
+
+    @Test
+    void when_anUnreadableSegmentGetsASuccessor_then_itIsStillReplaced() throws Exception {
+        world.apply(Event.WRITE);
+        world.bucket.unreadable.add(newest().toString());
+        world.run(Duration.ofSeconds(44));
+        assertFalse(isComplete()); // the check fails on it
+        apply(Event.WRITE, Event.MINUTES, Event.MINUTES);
+
+        assertTrue(isComplete());
+        assertEquals(lastWrite(world.production), extract(new Goal.Latest()));
+    }
+
+    @Test
+    void when_theTargetHasNoRoomForABase_then_oldOnesStillExpire() {
+        apply(Event.WRITE, Event.RESTART, Event.WRITE, Event.RESTART, Event.WRITE, Event.RESTART, Event.WRITE);
+        apply(Event.RESTART);
+        world.bucket.refusesPut = name -> name.contains("/base/") && bases().size() >= 6;
+        for (int day = 0; day < 10; day++) {
+            world.apply(Event.DAY);
+        }
+
+        assertTrue(isComplete(), bases().size() + " bases, the oldest " + bases().get(0));
+    }
+
+    @Test
+    void when_aCopyHasStoredABase_then_itHidesNoConflict() throws Exception {
+        PlayedCluster copy = new PlayedCluster(world.production);
+        copy.put("drill");
+        new PlayedArchiver(copy, world.bucket, work, world.archivers.get("first").policy).run(Duration.ofSeconds(5));
+        world.production.put("real");
+        world.run(Duration.ofSeconds(11));
+        long revision = world.production.entries.size();
+        world.production.put("later");
+        world.apply(Event.MINUTES);
+
+        assertNotEquals(lastWrite(copy), extract(new Goal.Revision(revision)));
+    }
+
+    @Test
+    void when_theArchiveWasCopied_then_aDeadTimelineIsNotResumed() {
+        apply(Event.WRITE, Event.ROLL_BACK, Event.WRITE, Event.KILL);
+        assertEquals(2, newest().timeline().number());
+        world.bucket.modified.replaceAll(
+                (name, time) -> world.production.realTime().plusSeconds(name.contains("aa-1/") ? 1 : 0));
+        apply(Event.WRITE, Event.WRITE, Event.WRITE, Event.COMPACT, Event.RESTART);
+
+        assertNotEquals(1, newest().timeline().number());
+    }
+
+    @Test
+    void when_theLogIsCompactedAfterADrill_then_theTimelineOfTheCopyIsNotResumed() {
+        PlayedCluster copy = new PlayedCluster(world.production);
+        Policy policy = world.archivers.get("first").policy;
+        apply(Event.WRITE, Event.KILL);
+        copy.put("drill");
+        new PlayedArchiver(copy, world.bucket, work, policy).run(Duration.ofSeconds(20));
+        assertEquals(2, newest().timeline().number());
+        apply(Event.WRITE, Event.COMPACT, Event.RESTART);
+
+        assertNotEquals(2, newest().timeline().number());
+    }
+
+    @Test
+    void when_aBaseWasFoundToBeCut_then_theOneBeforeItStays() throws Exception {
+        apply(Event.DAY, Event.BASES_FAIL, Event.WRITE);
+        long revision = world.production.entries.size();
+        String wanted = lastWrite(world.production);
+        world.production.pass(Duration.ofHours(20)); // that revision is current until here
+        apply(Event.WRITE, Event.HEAL, Event.CUT_BASE, Event.MINUTES, Event.DAY);
+        assertEquals(wanted, extract(new Goal.Revision(revision)));
+        world.production.pass(Duration.ofHours(6));
+        apply(Event.WRITE);
+
+        assertEquals(wanted, extract(new Goal.Revision(revision)));
+    }
+
+    @Test
+    void when_anotherKeyReturnsBetweenTwoListings_then_itsNewBaseStays() throws Exception {
+        Policy policy = world.archivers.get("first").policy;
+        apply(Event.SECOND_KEY, Event.SECOND_ENDS, Event.WRITE);
+        world.bucket.isWriteOnce = true;
+        apply(Event.DAY, Event.DAY, Event.DAY, Event.DAY);
+        world.bucket.isWriteOnce = false;
+        ObjectName fresh = bases().get(bases().size() - 1).marked(KeyPair.SECOND.fingerprint);
+        world.bucket.afterListing = () -> {
+            world.bucket.objects.put(fresh.toString(), new byte[1]);
+            world.bucket.afterListing = () -> {};
+        };
+        var session = new io.trivet.server.archive.run.Session(fresh.timeline(), world.production);
+        new Retention(() -> session, world.bucket, policy, world.production).step();
+
+        assertTrue(world.bucket.objects.containsKey(fresh.toString()));
+    }
+
+    @Test
+    void when_aCopyHasWrittenFurther_then_theFirstWriteOfTheOriginalLeavesTheTimeline() throws Exception {
+        PlayedCluster copy = new PlayedCluster(world.production);
+        copy.put("drill");
+        copy.put("more");
+        new PlayedArchiver(copy, world.bucket, work, world.archivers.get("first").policy).run(Duration.ofSeconds(5));
+        world.production.put("real");
+        world.run(Duration.ofSeconds(5));
+
+        assertTrue(extract(new Goal.Latest()).startsWith("2 timelines"));
+        assertEquals(lastWrite(copy), extract(new Goal.Revision(copy.entries.size())));
+        assertTrue(notes.toString().contains("those of a copy"), notes::toString);
+    }
+
+    private void apply(Event... events) {
+        List.of(events).forEach(world::apply);
+    }
+
+    private boolean isComplete() {
+        return world.archivers.get("first").isComplete();
+    }
+
+    private ObjectName newest() {
+        return world.objects().get(world.objects().size() - 1);
+    }
+
+    private List<ObjectName> bases() {
+        return world.objects().stream().filter(ObjectName::isBase).toList();
+    }
+
+    private static String lastWrite(PlayedCluster cluster) {
+        return "the write at "
+                + Stamp.of(cluster.entries.get(cluster.entries.size() - 1)).wallMillis();
+    }
+
+    /** As {@link #lastWrite}, or the refusal. */
+    private String extract(Goal goal) throws Exception {
+        Path key = Files.writeString(work.newFile(), KeyPair.FIRST.secret);
+        Archive archive = new Archive(world.bucket, Identities.read(List.of(key)));
+        Session session = new Session(archive, work, Progress.NONE, notes::add, world.production::realTime);
+        try {
+            return "the write at "
+                    + new Extraction(session, goal, new FileTarget(work.newFile(), true), "test")
+                            .run(null)
+                            .saved()
+                            .wallMillis();
+        } catch (ArchiveException e) {
+            return e.getMessage();
+        }
+    }
+}
