@@ -141,7 +141,13 @@ final class ArchiveRules {
             checkNearest(name, outcome.refusal(), true);
         } else if (isOneHistory(name.timeline())) {
             State state = outcome.state();
-            require(!state.time().isAfter(time), "1: --at has a later write: " + time + " " + state);
+            // A clock that is behind shows only against an earlier object.
+            boolean isEvident = !state.isMisdated()
+                    || objects(name.timeline())
+                            .anyMatch(other -> !state(other).isMisdated()
+                                    && uploaded(other).isBefore(time)
+                                    && other.end().time().plusSeconds(60).isAfter(uploaded(other)));
+            require(!isEvident || !state.time().isAfter(time), "1: --at has a later write: " + time + " " + state);
             require(
                     restorable(name.timeline(), key(name)).stream()
                             .noneMatch(later -> later.index() > state.stamp().index()
