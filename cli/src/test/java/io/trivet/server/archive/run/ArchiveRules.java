@@ -291,7 +291,7 @@ final class ArchiveRules {
     /** The writes to which these objects truly lead. */
     private Set<Stamp> reach(Stream<ObjectName> objects) {
         Set<Stamp> reached = new HashSet<>();
-        for (ObjectName name : objects.sorted(Comparator.comparing(
+        for (ObjectName name : objects.sorted(Comparator.comparingLong(
                         one -> one.isBase() ? -1 : one.end().index()))
                 .toList()) {
             state(name).writes().stream()
