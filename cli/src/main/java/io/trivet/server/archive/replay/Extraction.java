@@ -162,9 +162,7 @@ public final class Extraction {
 
     private boolean opens(Catalog catalog, ObjectName base) throws ArchiveException {
         try {
-            Chain.requireUndisputed(session.archive(), catalog, base);
-            Replica.open(session.archive(), base, session.work(), session.progress())
-                    .close();
+            Replay.openBase(session, catalog, base).close();
             return true;
         } catch (DamageException e) {
             return false;

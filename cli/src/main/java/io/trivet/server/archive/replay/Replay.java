@@ -43,8 +43,7 @@ final class Replay implements AutoCloseable {
         Map<ObjectName, DamageException> failures = new LinkedHashMap<>();
         for (int i = bases.size() - 1; i >= 0; i--) {
             try {
-                Chain.requireUndisputed(session.archive(), catalog, bases.get(i));
-                Replica replica = Replica.open(session.archive(), bases.get(i), session.work(), session.progress());
+                Replica replica = openBase(session, catalog, bases.get(i));
                 Replay replay = new Replay(session, catalog, range, bases.get(i), replica);
                 failures.values()
                         .forEach(failure -> session.notes().accept(failure.text() + "; an older base is used"));
@@ -57,11 +56,17 @@ final class Replay implements AutoCloseable {
         throw DamageException.ofAll(failures.values());
     }
 
+    static Replica openBase(Session session, Catalog catalog, ObjectName base)
+            throws DamageException, ArchiveException {
+        Chain.requireUndisputed(session.archive(), catalog, base);
+        return Replica.open(session.archive(), base, session.work(), session.progress());
+    }
+
     Replica replica() {
         return replica;
     }
 
-    /** The point before the current link. It can be restored, whatever fails afterwards. */
+    /** The point before the current link. It can be restored even if that link fails. */
     Point reached() {
         return reached;
     }

@@ -18,7 +18,7 @@ import java.util.Map;
 /**
  * Finds the state before the first entry that a leader proposed after a time. After a wrong clock, the log passes that time more than
  * once. An object is <i>dated</i> if its name and the bucket agree on its time. The state lies between the dated objects around the time,
- * whatever other entries say. A contradiction between those two is refused, because a guess could be days off. One thread.
+ * regardless of the times of other entries. A contradiction between those two is refused, because a guess could be days off. One thread.
  */
 final class TimeSearch {
     /** The clocks of leaders may differ by this much, and a time is still not ambiguous. */

@@ -28,7 +28,7 @@ public record Policy(
         return ObjectName.ofSegment(timeline, after, end, !recipients.isEmpty()).marked(recipients.fingerprint());
     }
 
-    /** Whether an object is for these recipients.  */
+    /** Whether an object is for these recipients. */
     boolean owns(ObjectName name) {
         return name.fingerprint().equals(recipients.fingerprint());
     }

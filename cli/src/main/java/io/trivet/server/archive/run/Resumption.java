@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timeline in which an archiver goes on, and the entry after which it does.
  *
- * @param end of the furthest object, whatever its recipients; null in a new timeline
+ * @param end of the furthest object for any recipients; null in a new timeline
  */
 record Resumption(
         TimelineId timeline, Stamp position, @Nullable Stamp end) {

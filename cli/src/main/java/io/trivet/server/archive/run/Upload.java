@@ -44,7 +44,7 @@ final class Upload {
         return bytes;
     }
 
-    /** A new version proves no change, so then the object is read. */
+    /** A new version does not prove a change, so then the object is read. */
     boolean hasItsContent(Bucket bucket, String listedVersion) throws IOException {
         if (!listedVersion.equals(version) && checksum(bucket.get(name.toString())) != checksum) {
             return false;
