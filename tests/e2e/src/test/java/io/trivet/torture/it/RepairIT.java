@@ -213,8 +213,11 @@ class RepairIT {
             older.start();
             assertEquals(VALUE, get(older, "k"));
             assertTrue(hasLogged(older, "it copied the data of"), older::logTail);
-            put(leader, "k", VALUE); // its log has no value to corrupt if the copied snapshot had the last write
-            assertEquals(VALUE, get(older, "k"));
+            // The copied snapshot may have all earlier writes. The entry to corrupt must not be the last, or the node
+            // waits for the voters and never asks for data.
+            put(leader, "k", VALUE);
+            put(leader, "k", "last");
+            assertEquals("last", get(older, "k"));
 
             older.kill9();
             done("the removal", () -> leader.client().remove(older.id()));
