@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +55,15 @@ final class Retention {
         String prefix = session.id().prefix();
         List<Base> bases = new ArrayList<>();
         Map<String, Long> ends = new HashMap<>();
+        AtomicLong firstSegmentEnd = new AtomicLong(Long.MAX_VALUE);
         bucket.list(prefix, ObjectName.listing((name, item) -> {
             session.history().listed(name.end().stamp(), clocks.nanoTime());
             ends.merge(name.fingerprint(), name.end().index(), Math::max);
             if (name.isBase() && policy.owns(name)) {
                 List<Instant> times = List.of(name.end().time(), item.modified());
                 bases.add(new Base(name, Collections.min(times), Collections.max(times)));
+            } else if (policy.owns(name)) {
+                firstSegmentEnd.accumulateAndGet(name.end().index(), Math::min);
             }
         }));
         bases.sort(Comparator.comparingLong(base -> base.name().after()));
@@ -69,12 +73,15 @@ final class Retention {
             List<ObjectName> expired =
                     bases.subList(0, oldest).stream().map(Base::name).toList();
             ends.values().removeIf(end -> end >= index);
-            delete(
-                    prefix,
-                    name -> (ends.containsKey(name.fingerprint()) && name.end().index() < index)
-                            || (name.isBase()
-                                    ? expired.contains(name)
-                                    : policy.owns(name) && name.end().index() <= index));
+            if (!expired.isEmpty() || !ends.isEmpty() || firstSegmentEnd.get() <= index) {
+                delete(
+                        prefix,
+                        name -> (ends.containsKey(name.fingerprint())
+                                        && name.end().index() < index)
+                                || (name.isBase()
+                                        ? expired.contains(name)
+                                        : policy.owns(name) && name.end().index() <= index));
+            }
         }
         try {
             bucket.deleteAbandoned(prefix);

@@ -122,6 +122,23 @@ class RetentionTest {
         assertEquals(4, listed().bases().size());
     }
 
+    @Test
+    void when_nothingMoreHasExpired_then_theTimelineIsListedOnce() throws IOException {
+        fill(OWN, 20, 12, 14, 19);
+
+        expire(session(20), 20, WEEK);
+
+        assertEquals(1, bucket.calls);
+    }
+
+    @Test
+    void when_anInterruptedExpiryHasLeftSegments_then_theyAreDeleted() throws IOException {
+        fill(OWN, 20, 12, 14, 19);
+        store(POLICY.segment(OWN, 11, point(12)));
+
+        assertEquals(List.of(12L, 14L, 19L), expire(20, WEEK));
+    }
+
     /** Stores a base under a wrong clock, which is also the bucket's. */
     private void storeMisdated(int day, int claimed) {
         Point wrong = point(claimed);
