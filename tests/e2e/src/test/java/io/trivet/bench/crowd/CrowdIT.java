@@ -42,7 +42,7 @@ class CrowdIT {
     @Tag("gate:limits")
     void when_aCrowdMeetsASmallHeap_then_allAreServedOrRefused() throws IOException {
         try (LocalCluster cluster = Clusters.start(spec(128))) {
-            run(cluster, 1, 0.1, 0.3, bystander -> {});
+            run(cluster, seedOr(1), 0.1, 0.3, bystander -> {});
         }
     }
 
@@ -51,8 +51,11 @@ class CrowdIT {
     @Tag("release:limits")
     void when_theCrowdIsLarge_then_allAreServedOrRefused(int heapMib) throws IOException {
         try (LocalCluster cluster = Clusters.start(spec(heapMib))) {
-            int refused = run(cluster, System.nanoTime(), 0.5, 2, bystander -> {});
-            assertTrue(heapMib < DEFAULT_HEAP || refused == 0, "etcd would have served " + refused + " more");
+            long seed = seedOr(System.nanoTime());
+            int refused = run(cluster, seed, 0.5, 2, bystander -> {});
+            assertTrue(
+                    heapMib < DEFAULT_HEAP || refused == 0,
+                    "seed " + seed + ": etcd would have served " + refused + " more");
         }
     }
 
@@ -70,14 +73,19 @@ class CrowdIT {
             Clusters.revive(cluster);
             cluster.awaitRaisedLevel(Clusters.PATIENCE);
 
-            int refused = run(cluster, System.nanoTime(), 0.05, 0.15, bystander -> {
+            long seed = seedOr(System.nanoTime());
+            int refused = run(cluster, seed, 0.05, 0.15, bystander -> {
                 bystander.kill9();
                 bystander.start();
             });
 
-            assertEquals(0, refused, "calls that etcd would have served");
+            assertEquals(0, refused, "seed " + seed + ": calls that etcd would have served");
             cluster.awaitReady(Clusters.PATIENCE);
         }
+    }
+
+    private static long seedOr(long usual) {
+        return Long.getLong("trivet.seed", usual);
     }
 
     private static ClusterSpec spec(int heapMib) {
@@ -92,9 +100,8 @@ class CrowdIT {
      *
      * @param fault hits the node without clients once the first group is done
      */
-    private static int run(LocalCluster cluster, long usualSeed, double least, double most, Consumer<NodeProcess> fault)
+    private static int run(LocalCluster cluster, long seed, double least, double most, Consumer<NodeProcess> fault)
             throws IOException {
-        long seed = Long.getLong("trivet.seed", usualSeed);
         NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
         List<NodeProcess> followers = cluster.others(leader);
         Footprint leaderBefore = Footprint.of(leader);
