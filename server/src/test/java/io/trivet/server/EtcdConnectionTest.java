@@ -20,7 +20,9 @@ import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -405,6 +407,36 @@ class EtcdConnectionTest {
                 RawGrpc.RANGE, RangeRequest.newBuilder().setKey(utf8("long")).build(), RangeResponse.parser());
         assertEquals(List.of(BANDWIDTH_PING, OTHER_PING), acknowledgedPings());
         assertEquals(List.of(OTHER_PING, BANDWIDTH_PING), acknowledgedPings());
+    }
+
+    /** With TLS, the rest of the call is then in the node's buffer, and the socket has no further event. */
+    @Test
+    void when_aLongCallComesTogetherWithThePreface_then_itIsAnswered() throws Exception {
+        for (int length = 17_000; length < 60_000; length += 2_000) {
+            client.http2.hold();
+            client.http2.begin();
+            client.http2.post(1, RawGrpc.PUT, "content-type", "application/grpc");
+            client.send(1, put("long", "x".repeat(length)));
+            client.end(1);
+            try (Socket socket = TestTls.connect(node.port())) {
+                socket.setSoTimeout(10_000);
+                socket.setTcpNoDelay(true);
+                socket.getOutputStream().write(client.http2.takeHeld().getBytes(StandardCharsets.ISO_8859_1));
+                DataInputStream in = new DataInputStream(socket.getInputStream());
+                int lengthAndType = in.readInt();
+                while ((lengthAndType & 0xFF) != RawHttp2.DATA) {
+                    in.skipNBytes(1L + Integer.BYTES + (lengthAndType >>> 8)); // flags, stream and payload
+                    lengthAndType = in.readInt();
+                }
+            }
+            RangeRequest get = RangeRequest.newBuilder().setKey(utf8("long")).build();
+            assertEquals(
+                    length,
+                    client.call(RawGrpc.RANGE, get, RangeResponse.parser())
+                            .getKvs(0)
+                            .getValue()
+                            .size());
+        }
     }
 
     /** Sends a bandwidth ping and then another, and returns them in the order of their acknowledgements. */

@@ -113,6 +113,9 @@ final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> 
         if (!bytes.hasRemaining()) {
             held = null;
         }
+        if (next.isReadResumed()) {
+            next.wakeupReads(); // this event did not reach TLS, which may have buffered more
+        }
         return count;
     }
 
