@@ -21,6 +21,14 @@ members:
     # The member's advertised address for clients.
     http: 127.0.0.1:8080  # an address host:port that others can reach, with a port from 1 to 65534
 
+cluster:
+  # Whether empty nodes may form a new cluster. Turn it off after the first start, so that lost data is noticed.
+  form: true  # true or false
+  # Whether a member with an empty data directory rejoins by itself while a quorum runs. The leader needs it too.
+  rejoin: false  # true or false
+  # How often a leader lets one member rejoin within 24 hours. A member that needs more has no persistent disk.
+  max_rejoins_per_day: 5  # an integer from 1 to 1000
+
 http:
   # The listen address for clients, 0.0.0.0 for all interfaces; by default this node's http address in members.
   listen: 127.0.0.1:8080  # an address host:port, with a port from 1 to 65534

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import io.micrometer.core.instrument.Counter;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
@@ -34,6 +35,8 @@ final class Listeners {
     final @Nullable TlsConnections raftTls;
     final IoThreads clients;
     final HttpServer http;
+    private final @Nullable AuditLog audit;
+    private final Counter rejoins;
 
     /** @throws Refusal when a certificate cannot be used, or an address is not available, that for members included */
     Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget memory, Parts parts) {
@@ -48,8 +51,8 @@ final class Listeners {
         ExecutorService scrapes = scheduler.pool("trivet-metrics", 1, MAX_SCRAPES);
         parts.add(scrapes::shutdown);
         NodeConfig.Audit audited = config.audit();
-        AuditLog audit =
-                audited == null ? null : parts.add(AuditLog.start(scheduler, config.nodeId(), audited, metrics));
+        rejoins = metrics.counter("trivet.member.rejoins", "Members that this node, as the leader, has let rejoin");
+        audit = audited == null ? null : parts.add(AuditLog.start(scheduler, config.nodeId(), audited, metrics));
         TlsConnections httpTls =
                 openTls("http", config.http().tls(), config.http().ioThreads());
         raftTls = openTls("raft", config.raft().tls(), 1);
@@ -126,5 +129,14 @@ final class Listeners {
         } catch (SocketException e) {
             return true; // no reason to doubt it
         }
+    }
+
+    /** Audits and counts a rejoin. Returns false if it must not happen, as the audit log is required and fails. */
+    boolean recordRejoin(String member) {
+        boolean isRecorded = audit == null || audit.recordRejoin(member);
+        if (isRecorded) {
+            rejoins.increment();
+        }
+        return isRecorded;
     }
 }

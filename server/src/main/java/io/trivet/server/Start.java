@@ -79,7 +79,7 @@ final class Start {
     }
 
     /** 1. Locks the directory, listens, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
-    private Local local() throws IOException {
+    private Local local() throws IOException, InterruptedException {
         ConfiguredFiles.check(config);
         DataFolder folder = parts.add(DataFolder.open(config));
         locked = folder;
@@ -104,6 +104,7 @@ final class Start {
                 listeners.clients,
                 listeners.raftTls,
                 parts::add);
+        Admission.renewIfRemoved(node);
         return new Local(node, listeners, Inspection.of(folder));
     }
 
@@ -135,7 +136,8 @@ final class Start {
     private RaftService run(Local local, Recovered recovered, Admission admitted) throws IOException {
         RaftService raft;
         try {
-            raft = new RaftService(local.node(), admitted, () -> ConfiguredFiles.obstacle(config));
+            raft = new RaftService(
+                    local.node(), admitted, () -> ConfiguredFiles.obstacle(config), local.listeners()::recordRejoin);
             raft.askForSuccessor();
             raft.takePart(raft.guards());
         } catch (RuntimeException e) { // JRaft throws many kinds, and each means that its files cannot be used

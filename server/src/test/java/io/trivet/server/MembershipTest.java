@@ -186,7 +186,7 @@ class MembershipTest extends ChangingCluster {
         await(() -> JSON.readTree(get("n1", "/v1/cluster").body()).path("level").asInt() == Level.NEWEST);
         assertAdded("n1", "n2");
         try (TestMembers network = new TestMembers()) {
-            byte[] old = PeerCodec.encode(new Newcomer(NodeIdentity.fresh("n2", clusterId), 1));
+            byte[] old = PeerCodec.encode(new Newcomer(NodeIdentity.fresh("n2", clusterId), 1, false));
             NodeConfig.Address n1 = NodeConfig.Address.parse(address("n1").raft());
             PeerResponse answer = network.transport
                     .ask(
@@ -212,7 +212,8 @@ class MembershipTest extends ChangingCluster {
                 NodeIdentity.fresh("n1", clusterId).admitted(formation),
                 new Membership(1, List.of(n1), List.of()),
                 Level.NEWEST + 1,
-                true);
+                true,
+                1);
         try (TestMembers network = new TestMembers()) {
             network.serve(
                     NodeConfig.Address.parse(n1.raft()),

@@ -125,7 +125,11 @@ class RefusalTest {
                         () -> DataFolder.open(having(".trivet-restoring", ""))),
                 new Row(Reason.WRONG_RESTORE, 4, "restored for other members", () -> local(RESTORED)),
                 new Row(Reason.DIVERGED, 4, "has writes that the cluster has lost", () -> local(in(State.DIVERGED))),
-                new Row(Reason.REMOVED_BEFORE, 4, "was removed from cluster c", () -> local(in(State.REMOVED))),
+                new Row(
+                        Reason.REMOVED_BEFORE,
+                        4,
+                        "was removed from cluster c",
+                        () -> IdentityRules.requireNotRemoved(in(State.REMOVED), ROOT)),
                 new Row(Reason.REMOVED, 7, "since the takeover", () -> local(LEFT_OUT)),
                 new Row(
                         Reason.REMOVED,
@@ -245,7 +249,7 @@ class RefusalTest {
         rules(MEMBER).requireMember(members(FOUNDERS.get(0)));
         for (Member known : List.of(FOUNDERS.get(0), moved(""))) {
             JoinRules.Step step = admit(EMPTIED, running(members(known), Level.NEWEST, false));
-            assertNull(step.formation());
+            assertNull(step.admitted());
             assertTrue(step.doing().startsWith("waits for a quorum"), step::doing);
         }
     }
@@ -345,6 +349,7 @@ class RefusalTest {
                 new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.MEMBER, FORMED),
                 members,
                 level,
-                isConfirmed);
+                isConfirmed,
+                1);
     }
 }

@@ -83,6 +83,7 @@ class SlowElectionTest {
                 config.dataDir(),
                 config.clusterId(),
                 config.members(),
+                config.cluster(),
                 config.http(),
                 new Raft(
                         raft.listen(),

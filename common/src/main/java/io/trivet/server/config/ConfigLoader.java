@@ -117,6 +117,10 @@ public final class ConfigLoader {
                 values.require(Settings.DATA_DIR),
                 values.require(Settings.CLUSTER_ID),
                 members,
+                new NodeConfig.Cluster(
+                        values.require(Settings.FORM),
+                        values.require(Settings.REJOIN),
+                        values.require(Settings.MAX_REJOINS)),
                 http(values, self),
                 raft(values, self),
                 auth(values),

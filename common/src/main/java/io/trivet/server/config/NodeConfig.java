@@ -19,6 +19,7 @@ public record NodeConfig(
         Path dataDir,
         String clusterId,
         List<Member> members,
+        Cluster cluster,
         Http http,
         Raft raft,
         Auth auth,
@@ -46,7 +47,7 @@ public record NodeConfig(
                 http.allowedOrigins(),
                 http.tls());
         return new NodeConfig(
-                nodeId, dataDir, clusterId, members, changed, raft, auth, limits, retention, storage, audit);
+                nodeId, dataDir, clusterId, members, cluster, changed, raft, auth, limits, retention, storage, audit);
     }
 
     /** This node's entry in the members. */
@@ -99,6 +100,9 @@ public record NodeConfig(
             return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
         }
     }
+
+    /** What a node with an empty data directory may do. */
+    public record Cluster(boolean forms, boolean rejoins, int maxRejoinsPerDay) {}
 
     /** The HTTP listener, its threads, its timeouts, and the other sites whose pages may call it. */
     public record Http(

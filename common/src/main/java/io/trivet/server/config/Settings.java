@@ -66,6 +66,22 @@ public final class Settings {
     static final Setting<Address> MEMBER_HTTP =
             setting("members[].http", address(), "127.0.0.1:8080", "The member's advertised address for clients.");
 
+    static final Setting<Boolean> FORM = setting(
+            "cluster.form",
+            yesOrNo(),
+            "true",
+            "Whether empty nodes may form a new cluster. Turn it off after the first start, so that lost data is noticed.");
+    static final Setting<Boolean> REJOIN = setting(
+            "cluster.rejoin",
+            yesOrNo(),
+            "false",
+            "Whether a member with an empty data directory rejoins by itself while a quorum runs. The leader needs it too.");
+    static final Setting<Integer> MAX_REJOINS = setting(
+            "cluster.max_rejoins_per_day",
+            integer(1, 1000),
+            "5",
+            "How often a leader lets one member rejoin within 24 hours. A member that needs more has no persistent disk.");
+
     static final Setting<Address> HTTP_LISTEN = setting(
             "http.listen",
             listenAddress(),

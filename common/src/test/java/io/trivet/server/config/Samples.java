@@ -64,6 +64,9 @@ final class Samples {
         good.put("members[].id", "a-1");
         good.put("members[].raft", "a-1.example.org:7001");
         good.put("members[].http", "10.1.2.3:8181");
+        good.put("cluster.form", "false");
+        good.put("cluster.rejoin", "true");
+        good.put("cluster.max_rejoins_per_day", "7");
         good.put("http.listen", "0.0.0.0:8181");
         good.put("http.probe_listen", "127.0.0.1:2381");
         good.put("http.io_threads", "3");
@@ -125,6 +128,7 @@ final class Samples {
         good.put("storage.write_buffer", "33MiB");
         good.put("storage.repair", "false");
         good.put("storage.max_repairs_per_day", "5");
+
         good.put("audit.file", "/var/log/trivet/audit.log");
         good.put("audit.required", "true");
         good.put("audit.reads", "true");

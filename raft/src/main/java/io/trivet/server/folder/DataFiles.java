@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  *   archive.json              {@link ArchiveNote}
  * repair.part/, repair/       {@link RepairFolder}
  * aside.part/, aside-TIME/    {@link FolderContent}
+ * aside-removed-INSTANCE/     {@link DataFolder#renew}
  * aside.moving/               {@link DataRemoval}
  * .trivet-restoring           {@link RestoreMarker}
  * </pre>
@@ -108,6 +109,10 @@ public final class DataFiles {
 
     static Path completeRepair(Path root) {
         return root.resolve("repair");
+    }
+
+    static Path removed(Path root, String instance) {
+        return root.resolve(ASIDE + "removed-" + instance);
     }
 
     static Path partialAside(Path root) {

@@ -46,7 +46,7 @@ public final class DataFolder implements AutoCloseable {
      * DownloadFolder}.
      *
      * @throws Refusal when it is in use, belongs to another node or cluster, was written by a newer
-     *     version, was left by an interrupted restore, or belongs to a member that was removed
+     *     version, was left by an interrupted restore, or belongs to a member that was removed and may not rejoin
      */
     public static DataFolder open(NodeConfig config) {
         return locked(config, folder -> {
@@ -56,6 +56,9 @@ public final class DataFolder implements AutoCloseable {
             }
             RestoreMarker.delete(folder.root);
             folder.identity = IdentityRules.requireUsable(folder.identity, config.members(), folder.root);
+            if (!config.cluster().rejoins()) {
+                IdentityRules.requireNotRemoved(folder.identity, folder.root);
+            }
             DownloadFolder.deleteIfDiskIsFull(DataFiles.snapshots(folder.raft()));
             folder.closeToOthers();
             folder.addCopy();
@@ -296,6 +299,23 @@ public final class DataFolder implements AutoCloseable {
     public Path moveAside() throws IOException {
         closeToOthers();
         return FolderContent.moveAside(root);
+    }
+
+    /**
+     * Moves the data of a removed instance aside, and makes this the directory of a new one. Until all is moved, {@code node.json} says that
+     * the node was removed. So it does not run after a crash, and this can be repeated.
+     *
+     * @return a data directory inside this one, with the old data
+     */
+    public synchronized Path renew() throws IOException {
+        update(identity.with(State.REMOVED, identity.origin()));
+        Path aside = DataFiles.removed(root, identity.instance());
+        List<Path> data = new ArrayList<>(FolderContent.of(root));
+        data.removeAll(DataFiles.identities(root));
+        FolderContent.moveAll(data, aside, () -> {});
+        IdentityFile.writeBoth(aside, identity);
+        update(NodeIdentity.fresh(identity.nodeId(), identity.clusterId()));
+        return aside;
     }
 
     /**

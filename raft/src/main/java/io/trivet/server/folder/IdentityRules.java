@@ -41,12 +41,16 @@ public final class IdentityRules {
             throw diverged(identity, root);
         } else if (state == State.REMOVED && isLeftOut(identity)) { // 0.5.0 has noted the removal over the takeover
             return identity.with(State.LEFT_OUT, identity.origin());
-        } else if (state == State.REMOVED) {
-            throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
-                    + "; to bring the node back, move the data directory " + root
-                    + " away, and run: " + Installation.command("member add"));
         }
         return identity;
+    }
+
+    public static void requireNotRemoved(NodeIdentity identity, Path root) {
+        if (identity.state() == State.REMOVED) {
+            throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
+                    + "; to bring the node back, move the data directory " + root + " away, and run: "
+                    + Installation.command("member add"));
+        }
     }
 
     private static boolean isLeftOut(NodeIdentity identity) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin {@link #EMPTY}, or what the folder was restored from
  * @param state whether the node is part of its cluster
  * @param formation the cluster that it is part of; null until it is admitted to one
+ * @param fence where it has joined that formation
  */
 public record NodeIdentity(
         String nodeId,
@@ -28,7 +29,8 @@ public record NodeIdentity(
         String instance,
         String origin,
         State state,
-        @Nullable Formation formation) {
+        @Nullable Formation formation,
+        Fence fence) {
 
     /** The origin of a folder that started without data. */
     public static final String EMPTY = "empty";
@@ -57,6 +59,17 @@ public record NodeIdentity(
         DIVERGED
     }
 
+    /** One without a fence. */
+    public NodeIdentity(
+            String nodeId,
+            String clusterId,
+            String instance,
+            String origin,
+            State state,
+            @Nullable Formation formation) {
+        this(nodeId, clusterId, instance, origin, state, formation, Fence.NONE);
+    }
+
     /** The identity of a new folder. */
     public static NodeIdentity fresh(String nodeId, String clusterId) {
         return new NodeIdentity(nodeId, clusterId, random(), EMPTY, State.NEW, null);
@@ -64,12 +77,17 @@ public record NodeIdentity(
 
     /** The same folder in another state. */
     public NodeIdentity with(State newState, String newOrigin) {
-        return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, formation);
+        return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, formation, fence);
     }
 
     /** The same folder as part of a cluster. */
     public NodeIdentity admitted(Formation to) {
-        return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to);
+        return admitted(to, Fence.NONE);
+    }
+
+    /** The same for a node that is no founder. */
+    public NodeIdentity admitted(Formation to, Fence at) {
+        return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to, at);
     }
 
     /** Whether the node is part of a formation. */
@@ -96,6 +114,9 @@ public record NodeIdentity(
         if (formation != null) {
             FormationJson.write(formation, node.putObject("formation"));
         }
+        if (!fence.equals(Fence.NONE)) { // releases before 0.8.0 ignore it
+            node.putObject("fence").put("index", fence.index()).put("term", fence.term());
+        }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(node);
     }
 
@@ -113,7 +134,10 @@ public record NodeIdentity(
                     text(node, "instance"),
                     text(node, "origin"),
                     State.valueOf(text(node, "state").toUpperCase(Locale.ROOT)),
-                    node.has("formation") ? FormationJson.read(node.get("formation")) : null);
+                    node.has("formation") ? FormationJson.read(node.get("formation")) : null,
+                    new Fence(
+                            node.at("/fence/index").asLong(),
+                            node.at("/fence/term").asLong()));
         } catch (IllegalArgumentException e) {
             throw new IOException("unknown state", e);
         }

@@ -3,10 +3,12 @@ package io.trivet.server.raft;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.rejoin.RemovedDirectory;
 import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.storage.DiskHealth;
@@ -36,6 +38,22 @@ public record Admission(
     }
 
     /**
+     * With {@code cluster.rejoin}, replaces a directory that was removed. That comes before any other use of its files.
+     *
+     * @throws Refusal when the node knows that it was removed, and it was not added again
+     */
+    public static void renewIfRemoved(LocalNode local) throws IOException, InterruptedException {
+        DataFolder folder = local.folder();
+        if (local.config().cluster().rejoins()) {
+            try (MemberNetwork network = local.network(new PeerService(local.config(), folder))) {
+                RemovedDirectory.moveAsideIfAdded(
+                        local.scheduler(), local.config(), folder, network.transport(), local.waiting());
+            }
+        }
+        IdentityRules.requireNotRemoved(folder.identity(), folder.root());
+    }
+
+    /**
      * Joins or forms a cluster unless the node has one, which may take for ever. Then asks the members for its acknowledged position.
      *
      * @throws Refusal as {@link JoinRules} and {@link MarkExchange} decide
@@ -54,7 +72,7 @@ public record Admission(
 
         Members members = ClusterJoin.join(scheduler, config, folder, store, network.transport(), local.waiting());
         String group = members.formation().groupId(config.clusterId());
-        network.admitted(group, members::current);
+        network.admitted(group, members::counted);
         peers.admitted(group);
 
         DiskHealth health = new DiskHealth(scheduler);

@@ -9,11 +9,13 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.WriteQueue;
@@ -64,6 +66,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             Reads reads,
             RaftContext context,
             ClusterAdmin admin,
+            Rejoins rejoins,
             Takeovers takeovers,
             PeerReports reports,
             NodeIdentity identity) {
@@ -83,7 +86,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                     identity,
                     context.members().current(),
                     context.status().get().clusterLevel(),
-                    confirmed);
+                    confirmed,
+                    context.members().appliedTerm());
         }
     }
 
@@ -163,15 +167,18 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                 done(PeerResponse.ok(PeerCodec.encode(parts.context().status().get())));
             case PROPOSE -> propose(parts.writes(), body, deadline);
             case CONFIRM -> done(PeerResponse.ok(PeerCodec.encode(parts.reads().confirmation())));
-            case READ_INDEX ->
-                parts.reads()
-                        .readIndex(PeerCodec.decodeConfirmation(body), deadline)
+            case READ_INDEX -> {
+                Confirmation follower = PeerCodec.decodeConfirmation(body);
+                parts.rejoins().heard(follower.instance());
+                yield parts.reads()
+                        .readIndex(follower, deadline)
                         .thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
+            }
             case TRANSFER ->
                 parts.admin().transferFromHere(text(body), deadline).thenApply(PeerService::ok);
             case INTRODUCE -> parts.introduction(deadline).thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
             case JOIN ->
-                parts.admin().accept(PeerCodec.decodeNewcomer(body), deadline).thenApply(PeerService::ok);
+                parts.rejoins().accept(PeerCodec.decodeNewcomer(body), deadline).thenApply(PeerService::ok);
             case ADD_MEMBER ->
                 parts.admin()
                         .addFromHere(PeerCodec.decodeMember(body), deadline)

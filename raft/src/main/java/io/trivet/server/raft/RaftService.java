@@ -32,6 +32,7 @@ import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.LogPages;
 import io.trivet.server.raft.read.Reads;
+import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.RecoverRules;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
@@ -57,6 +58,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,6 +89,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final RaftSnapshots snapshots;
     private final AppliedProgress progress;
     private final CommitNotices notices = new CommitNotices();
+    private final FenceGuard fence;
     private final JRaftNode node;
     private final TimerThread memberThread;
     private final TimerThread timer;
@@ -95,6 +98,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final ClusterLevel level;
     private final WriteQueue writes;
     private final ClusterAdmin admin;
+    private final Rejoins rejoins;
     private final DivergenceCheck divergence;
     private final Reads reads;
     private final ReplicatedLog log;
@@ -109,9 +113,10 @@ public final class RaftService implements ClusterContact, SpaceLeft {
      * acknowledges an entry; only a cluster's single voter elects itself. From now on only the apply thread writes the store.
      *
      * @param restartCheck as in {@link Takeovers}
+     * @param audit as in {@link Rejoins}
      * @throws RuntimeException when the log or the vote cannot be used
      */
-    public RaftService(LocalNode local, Admission admitted, Supplier<String> restartCheck) {
+    public RaftService(LocalNode local, Admission admitted, Supplier<String> restartCheck, Predicate<String> audit) {
         this.local = local;
         this.admitted = admitted;
         scheduler = local.scheduler();
@@ -139,6 +144,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         Takeover takeover = members.formation().takeover();
         clock.notBefore(takeover == null ? 0 : takeover.clusterMillis());
         LogApplier applier = applier(leadership, clock);
+        fence = new FenceGuard(local.folder().identity().fence(), config.self().raft(), this::lastStoredIndex);
+        storage.meta().require(fence);
         node = startNode(applier);
         memberThread = local.timer("trivet-raft-members");
         local.opened(network::stopListening);
@@ -169,6 +176,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 local.memory().transferBytes(),
                 config.raft().electionTimeout());
         admin = new ClusterAdmin(context, level, sender, memberThread);
+        rejoins = Rejoins.of(config, context, level, admin.changes(), audit);
         WriteQueue queue = writes;
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
         divergence = new Divergence(node, storage, appliedFile, store, local.folder(), this::leaveRaft, local.fatal())
@@ -195,6 +203,10 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 scheduler, config, local.folder(), members, network.transport(), ownLog, restartCheck, local.fatal()));
         elections = local.opened(new Elections(config.raft(), context, node.voter(storage, leader), leader));
         listen();
+    }
+
+    private long lastStoredIndex() {
+        return Math.max(storage.log().syncedIndex(), store.appliedIndex());
     }
 
     /** Reads for {@link LogPages}, whose thread verifies the entry next. */
@@ -240,7 +252,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 members.formation().groupId(config.clusterId()),
                 members.firstVoters(),
                 applier,
-                parts));
+                parts,
+                fence::holdsElections));
         RecoverRules.requireReaches(started.log().lastIndex(), applied.index());
         if (applied.index() >= started.log().firstIndex()) {
             RecoverRules.requireSameEntry(
@@ -253,6 +266,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     }
 
     private void listen() {
+        fence.onCandidacy(term -> admitted.members().standsFor(term, ownLog.loggedMembers()));
         node.onApplied(index -> {
             if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
                 timer.execute(this::reportApplied);
@@ -297,12 +311,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         MarkExchange marks = admitted.marks();
         return new Guards(
                 new RaftGuards(
-                        divergence::accepts,
-                        divergence::accepts,
-                        snapshots.own().offers()::maySend,
-                        marks::mayVoteFor,
-                        marks::mayAskForVote,
-                        storage::waitsForVote),
+                                divergence::accepts,
+                                divergence::accepts,
+                                snapshots.own().offers()::maySend,
+                                marks::mayVoteFor,
+                                voter -> fence.isPassed() && marks.mayAskForVote(voter),
+                                storage::waitsForVote)
+                        .onlyOfTerms(fence::admitsLeader),
                 check);
     }
 
@@ -325,6 +340,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                         reads,
                         context,
                         admin,
+                        rejoins,
                         takeovers,
                         reports,
                         local.folder().identity()));

@@ -11,6 +11,8 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,12 +34,16 @@ final class ElectionTimer implements Timer {
     /**
      * @param name of its thread
      * @param started the thread waits for it before its first task
+     * @param isHeld no task runs while it is true
      */
-    ElectionTimer(String name, CompletableFuture<?> started) {
+    ElectionTimer(String name, CompletableFuture<?> started, BooleanSupplier isHeld) {
         thread = new ScheduledThreadPoolExecutor(1, Threads.named(name)) {
             @Override
             protected void beforeExecute(Thread current, Runnable task) {
                 started.join();
+                while (isHeld.getAsBoolean() && !isShutdown()) {
+                    LockSupport.parkNanos(LONGEST_PAUSE);
+                }
                 pauseIfLate(-((Delayed) task).getDelay(TimeUnit.NANOSECONDS));
             }
         };

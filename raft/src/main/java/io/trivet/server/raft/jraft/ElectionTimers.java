@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -12,17 +13,25 @@ import java.util.function.Supplier;
  */
 @SPI(priority = 1) // JRaft's own has 0
 public final class ElectionTimers extends DefaultRaftTimerFactory {
-    /** Completes when the node has started that this thread starts. */
-    private static final ThreadLocal<CompletableFuture<?>> START =
-            ThreadLocal.withInitial(() -> CompletableFuture.completedFuture(null));
+    /** What holds the timers of the node that this thread starts. */
+    private static final ThreadLocal<Hold> START =
+            ThreadLocal.withInitial(() -> new Hold(CompletableFuture.completedFuture(null), () -> false));
+
+    private record Hold(CompletableFuture<?> started, BooleanSupplier isHeld) {
+        Timer timer(String name) {
+            return new ElectionTimer(name, started, isHeld);
+        }
+    }
 
     /**
      * Starts a node, and holds its timers until it has started. A node that is its whole cluster elects itself in its start. If a timer
      * began another election meanwhile, because the first takes long on a busy machine, JRaft would fail to start.
+     *
+     * @param isHeld holds them afterwards too, while it is true
      */
-    static <T> T heldDuring(Supplier<T> start) {
+    static <T> T heldDuring(BooleanSupplier isHeld, Supplier<T> start) {
         CompletableFuture<Void> started = new CompletableFuture<>();
-        START.set(started);
+        START.set(new Hold(started, isHeld));
         try {
             return start.get();
         } finally {
@@ -33,16 +42,16 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
 
     @Override
     public Timer getElectionTimer(boolean shared, String name) {
-        return new ElectionTimer(name, START.get());
+        return START.get().timer(name);
     }
 
     @Override
     public Timer getVoteTimer(boolean shared, String name) {
-        return new ElectionTimer(name, START.get());
+        return START.get().timer(name);
     }
 
     @Override
     public Timer getStepDownTimer(boolean shared, String name) {
-        return new ElectionTimer(name, START.get());
+        return START.get().timer(name);
     }
 }

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,7 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
      * Opens the log, the vote and the snapshots, and starts the node. The only voter of a cluster elects itself meanwhile.
      *
      * @param firstVoters the voters while the log has none; empty when this node has to wait for the log
+     * @param holdsElections no election timeout passes while it is true
      * @throws RuntimeException when the files cannot be used
      */
     public static JRaftNode start(
@@ -80,13 +82,14 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
             String groupId,
             List<Address> firstVoters,
             LogApplier machine,
-            JRaftParts parts) {
+            JRaftParts parts,
+            BooleanSupplier holdsElections) {
         JRaftGlobals.prepareGroup(groupId);
         NodeOptions options = JRaftOptions.nodeOptions(config, memory, firstVoters, machine, parts);
         RaftGroupService group =
                 new RaftGroupService(groupId, PeerIds.of(config.self().raft()), options, parts.server(), true);
         try {
-            if (!(ElectionTimers.heldDuring(() -> group.start(false)) instanceof NodeImpl node)) {
+            if (!(ElectionTimers.heldDuring(holdsElections, () -> group.start(false)) instanceof NodeImpl node)) {
                 throw new IllegalStateException("its log or its vote cannot be opened");
             }
             Internals.completeStartOfLearner(node);

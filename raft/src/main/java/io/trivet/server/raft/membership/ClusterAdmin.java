@@ -12,7 +12,6 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
@@ -285,9 +284,9 @@ public final class ClusterAdmin {
         return changes.remove(id, deadline);
     }
 
-    /** Accepts a node with an empty data folder as the member with its id, if this node leads. */
-    public CompletableFuture<Void> accept(Newcomer newcomer, Deadline deadline) {
-        return changes.join(newcomer, deadline);
+    /** Changes the members, if this node leads. */
+    public MemberChanges changes() {
+        return changes;
     }
 
     private CompletableFuture<Void> change(

@@ -7,6 +7,9 @@ import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Newcomer;
+import io.trivet.server.raft.peer.PeerCodec;
+import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Responses;
@@ -17,6 +20,8 @@ import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +34,12 @@ public final class ClusterJoin {
 
     private ClusterJoin() {}
 
-    /** How a node introduces itself while it is not part of a cluster. */
+    /** How a node introduces itself while it is not part of a cluster. No release forms one with a node that lists no members. */
     public static Introduction newcomer(NodeConfig config, NodeIdentity identity) {
-        List<Member> members = config.members().stream().map(Members::unjoined).toList();
-        return new Introduction(identity, new Membership(0, members, List.of()), Level.OLDEST, false);
+        List<Member> members = identity.formation() != null || JoinRules.mayForm(config, identity)
+                ? config.members().stream().map(Members::unjoined).toList()
+                : List.of();
+        return new Introduction(identity, new Membership(0, members, List.of()), Level.OLDEST, false, 0);
     }
 
     /**
@@ -51,11 +58,10 @@ public final class ClusterJoin {
             throws IOException, InterruptedException {
         NodeIdentity self = folder.identity();
         JoinRules rules = new JoinRules(config, self, folder.root());
-        Formation formation = self.formation();
-        if (formation == null) {
-            formation = await(scheduler, rules, transport, waiting);
-            folder.update(self.admitted(formation));
+        if (self.formation() == null) {
+            folder.update(await(scheduler, rules, transport, waiting));
         }
+        Formation formation = Objects.requireNonNull(folder.identity().formation());
         Members members = new Members(store, formation, self.instance(), config);
         if (members.current().removed().contains(self.instance())) {
             MemberCheck.noteRemoved(folder);
@@ -65,7 +71,7 @@ public final class ClusterJoin {
         return members;
     }
 
-    private static Formation await(
+    private static NodeIdentity await(
             Scheduler scheduler, JoinRules rules, PeerTransport transport, Consumer<String> waiting)
             throws InterruptedException {
         String id = rules.self().nodeId();
@@ -73,6 +79,7 @@ public final class ClusterJoin {
                 .filter(member -> !member.id().equals(id))
                 .toList();
         RepeatFilter log = new RepeatFilter();
+        AtomicReference<String> refusal = new AtomicReference<>("");
         while (true) {
             Responses<NodeConfig.Member, Introduction> found = Responses.ofAll(
                             others,
@@ -80,15 +87,22 @@ public final class ClusterJoin {
                             (member, by) -> transport.ask(member.raft(), Question.INTRODUCTION, by))
                     .join();
             JoinRules.Step step = rules.next(found, NodeIdentity.random());
-            if (!step.doing().isEmpty() && log.isNew(step.doing())) {
-                LOG.info("{} {}", id, step.doing());
+            String doing = step.doing() + (step.accepters().isEmpty() ? "" : refusal.get());
+            if (!doing.isEmpty() && log.isNew(doing)) {
+                LOG.info("{} {}", id, doing);
             }
-            if (step.formation() != null) {
-                return step.formation();
+            if (step.admitted() != null) {
+                return step.admitted();
             }
-            step.accepters()
-                    .forEach(member -> transport.join(member, rules.self(), Deadline.after(TIMEOUT, scheduler)));
-            waiting.accept(step.doing());
+            byte[] request = PeerCodec.encode(new Newcomer(rules.self(), Level.NEWEST, step.rejoins()));
+            for (NodeConfig.Address member :
+                    step.accepters()) { // only the leader responds, and the next introductions show the result
+                transport
+                        .ask(member, PeerRequest.Kind.JOIN, request, Deadline.after(TIMEOUT, scheduler))
+                        .thenAccept(
+                                response -> refusal.set(response.message().isEmpty() ? "" : ": " + response.message()));
+            }
+            waiting.accept(doing);
             Thread.sleep(PAUSE.toMillis());
         }
     }

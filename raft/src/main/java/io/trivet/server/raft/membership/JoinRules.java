@@ -3,7 +3,9 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.Fence;
 import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If there is a cluster and this node was added to it, the node joins.
  *   <li>If the cluster knows this node with another data directory, the node has lost its disk. It may have voted and
  *       acknowledged entries that it no longer knows (Ongaro's dissertation, 3.8, requires both to be persistent), so
- *       it is refused.
+ *       it is refused. With {@code cluster.rejoin} it asks the leader to remove that directory, and then joins.
  * </ul>
  *
  * <p>Pure functions, which throw a {@link Refusal}.
@@ -42,13 +44,18 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     /**
      * What the node does next.
      *
-     * @param formation the cluster that it is part of now; null while it has to ask again
+     * @param admitted its identity as part of a cluster; null while it has to ask again
      * @param accepters the members that it asks to accept it
+     * @param rejoins as in {@link io.trivet.server.raft.peer.Newcomer}
      * @param doing as words that follow its name; empty when there is nothing to say
      */
-    public record Step(@Nullable Formation formation, List<Address> accepters, String doing) {
+    public record Step(@Nullable NodeIdentity admitted, List<Address> accepters, boolean rejoins, String doing) {
         static Step waiting(String doing) {
-            return new Step(null, List.of(), doing);
+            return new Step(null, List.of(), false, doing);
+        }
+
+        static Step done(NodeIdentity admitted, String doing) {
+            return new Step(admitted, List.of(), false, doing);
         }
     }
 
@@ -72,13 +79,19 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             return Step.waiting("waits for " + source.id());
         }
         Member known = introduction.member(self.nodeId());
+        // For a rejoin, the leader raises the level.
+        boolean rejoins = config.cluster().rejoins()
+                && (!config.raft().holdLevel() || introduction.level() >= Level.EIGHTH_RELEASE);
         if (introduction.hasRemoved(self.instance())) {
             throw IdentityRules.removed(self);
         } else if (introduction.level() > Level.NEWEST) {
             throw Reason.OTHER_FORMAT.because("the cluster of " + source.id() + " has level " + introduction.level()
                     + ", this build understands up to " + Level.NEWEST + ": upgrade this node");
-        } else if (isThis(known) || formation.members().stream().anyMatch(this::isThis)) {
-            return new Step(formation, List.of(), "");
+        } else if (formation.members().stream().anyMatch(this::isThis)) {
+            return Step.done(self.admitted(formation), "");
+        } else if (isThis(known)) {
+            return Step.done(
+                    self.admitted(formation, new Fence(introduction.membership().index(), introduction.term())), "");
         } else if (!self.origin().equals(NodeIdentity.EMPTY)) {
             throw Reason.WRONG_RESTORE.because(source.id() + " is part of a running cluster " + config.clusterId()
                     + ", but this node was restored from a backup: stop all nodes and restore all of them from the same"
@@ -89,8 +102,10 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                     + Installation.command("member add ")
                     + self.nodeId() + " --raft " + config.self().raft() + " --http "
                     + config.self().http() + endpoint(source));
-        } else if (!known.instance().isEmpty()) {
-            return Step.waiting(lostItsDisk(source, introduction));
+        } else if (!known.instance().isEmpty() && !introduction.confirmed()) {
+            return Step.waiting(withoutQuorum(source));
+        } else if (!known.instance().isEmpty() && !rejoins) {
+            throw lostItsDisk(source);
         } else if (introduction.membership().index() > 0
                 && !Members.raft(known).equals(config.self().raft())) {
             return Step.waiting(isElsewhere(known, introduction));
@@ -98,8 +113,12 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         Stream<Address> listed = introduction.membership().members().stream()
                 .filter(member -> !member.id().equals(self.nodeId()))
                 .map(Members::raft);
+        String doing = known.instance().isEmpty() ? "joins" : "has an empty data directory, and rejoins";
         return new Step(
-                null, Stream.concat(Stream.of(source.raft()), listed).toList(), "joins the cluster of " + source.id());
+                null,
+                Stream.concat(Stream.of(source.raft()), listed).distinct().toList(),
+                rejoins,
+                doing + " the cluster of " + source.id());
     }
 
     /**
@@ -112,17 +131,21 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 && member.instance().equals(self.instance());
     }
 
-    private String lostItsDisk(NodeConfig.Member source, Introduction introduction) {
-        String remedy =
-                "data_dir is right, its disk was lost, or its folder was removed, and what it has acknowledged with it. Replace it:"
-                        + " " + Installation.command("member replace " + config.nodeId()) + endpoint(source)
-                        + " --wait 0, and start the node";
-        if (introduction.confirmed()) {
-            throw Reason.LOST_DIRECTORY.because("the data directory " + root + " is empty, but " + source.id()
-                    + " says that " + config.nodeId() + " is a member that has data: if " + remedy);
-        }
-        return "waits for a quorum: " + source.id()
-                + " knows it as a member that has data, but cannot tell whether that" + " is still so. If " + remedy;
+    private Refusal lostItsDisk(NodeConfig.Member source) {
+        return Reason.LOST_DIRECTORY.because("the data directory " + root + " is empty, but " + source.id()
+                + " says that " + config.nodeId()
+                + " is a member that has data: if data_dir is right, its disk was lost, or its folder was removed, and what it has"
+                + " acknowledged with it. Replace it: " + Installation.command("member replace " + config.nodeId())
+                + endpoint(source) + " --wait 0, and start the node");
+    }
+
+    /** No member can be replaced then. */
+    private String withoutQuorum(NodeConfig.Member source) {
+        return "waits for a quorum: its data directory is empty, and " + source.id()
+                + " knows it as a member that has data. Start the"
+                + " members that still have theirs. If too few are left, restore a backup, or run: "
+                + Installation.command("takeover") + endpoint(source)
+                + " (" + Installation.file("docs/takeover.md") + ")";
     }
 
     /** For the tools; a cluster uses TLS for its clients on all nodes alike. */
@@ -143,7 +166,15 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     // ------------------------------------------------------------------ forming a cluster
 
+    /** Whether a node that is in no cluster yet may be a founder. A restore is an operator's decision to form one. */
+    static boolean mayForm(NodeConfig config, NodeIdentity node) {
+        return config.cluster().forms() || !node.origin().equals(NodeIdentity.EMPTY);
+    }
+
     private Step form(Responses<NodeConfig.Member, Introduction> others, String freshId) {
+        if (!mayForm(config, self)) {
+            return Step.waiting(withoutCluster(others));
+        }
         for (Map.Entry<NodeConfig.Member, Introduction> other :
                 others.received().entrySet()) {
             String differs = difference(other.getKey(), other.getValue());
@@ -169,7 +200,24 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         String with = others.received().isEmpty()
                 ? ""
                 : " with " + names(others.received().keySet());
-        return new Step(new Formation(freshId, members), List.of(), "forms the cluster " + config.clusterId() + with);
+        return Step.done(
+                self.admitted(new Formation(freshId, members)), "forms the cluster " + config.clusterId() + with);
+    }
+
+    private String withoutCluster(Responses<NodeConfig.Member, Introduction> others) {
+        for (Map.Entry<NodeConfig.Member, Introduction> other :
+                others.received().entrySet()) {
+            if (!other.getValue().identity().origin().equals(NodeIdentity.EMPTY)) {
+                return otherOrigin(other.getKey(), self, other.getValue().identity());
+            }
+        }
+        return others.failures().isEmpty()
+                ? "forms no cluster, as cluster.form is off: all members have empty data directories. Check that their disks are mounted, or"
+                        + " restore a backup (" + Installation.file("docs/backup.md")
+                        + "). To start without any data, turn cluster.form on"
+                : "waits for " + names(others.failures().keySet())
+                        + ": its data directory is empty, and cluster.form is off; "
+                        + String.join("; ", others.failures().values());
     }
 
     private static String names(Collection<NodeConfig.Member> members) {
@@ -183,6 +231,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             return "waits for " + member.id() + ": at " + member.raft() + " there is " + other.nodeId();
         } else if (!other.origin().equals(self.origin())) {
             return otherOrigin(member, self, other);
+        } else if (introduction.membership().members().isEmpty()) {
+            return "forms no cluster, as cluster.form is off on " + member.id();
         }
         String lists = Differences.between(
                 config.members(),

@@ -27,25 +27,25 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe; nothing blocks.
  */
-final class MemberChanges {
+public final class MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
 
     private final Members members;
     private final ClusterLevel level;
     private final Leadership leadership;
     private final VoterReconciler reconciler;
-    private final ClusterProbe probe;
+    private final ClusterLevel.Probe probe;
     private final Proposer proposer;
     private final Executor thread;
     private String lastRefusal = "";
 
     /** @param thread the reconciler's, which JRaft may block */
-    MemberChanges(
+    public MemberChanges(
             Members members,
             ClusterLevel level,
             Leadership leadership,
             VoterReconciler reconciler,
-            ClusterProbe probe,
+            ClusterLevel.Probe probe,
             Proposer proposer,
             Executor thread) {
         this.members = members;
@@ -124,6 +124,30 @@ final class MemberChanges {
     }
 
     /**
+     * Removes a member's instance for ever, and keeps the member for the next one that {@linkplain #join joins}.
+     *
+     * @param lost nothing changes if the member differs by now
+     * @param decided runs after all checks and before the entry is proposed; may still refuse
+     * @return as {@link #add}
+     */
+    public CompletableFuture<Void> vacate(Member lost, Runnable decided, Deadline deadline) {
+        return decide(now -> {
+            if (!now.members().contains(lost)) {
+                throw MemberRefusal.CHANGE_UNDER_WAY.because("another change came first");
+            }
+            requireNoOtherChange(now, lost.id());
+            List<Member> next = new ArrayList<>(now.members());
+            next.set(next.indexOf(lost), lost.joined(""));
+            List<String> removed = new ArrayList<>(now.removed());
+            removed.add(lost.instance());
+            // The lost voter still counts for this entry.
+            return requireQuorum(reconciler.currentVoters(), 0)
+                    .thenRun(decided)
+                    .thenCompose(live -> change(new Membership(now.index(), next, removed), deadline));
+        });
+    }
+
+    /**
      * Has a member observe from now on, or vote.
      *
      * @return completes when it does; fails as {@link #add}
@@ -165,8 +189,11 @@ final class MemberChanges {
                 throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + newcomer.nodeId());
             } else if (member.instance().equals(newcomer.instance())) {
                 return CompletableFuture.completedFuture(null);
-            } else if (!member.instance().isEmpty()) {
+            } else if (!member.instance().isEmpty() || now.removed().contains(newcomer.instance())) {
                 throw MemberRefusal.MEMBER_EXISTS.because(newcomer.nodeId() + " is a member with another data folder");
+            } else if (reconciler.countsOn(Members.raft(member))) {
+                throw MemberRefusal.CHANGE_UNDER_WAY.because(
+                        "the earlier instance of " + member.id() + " is just losing its vote");
             }
             List<Member> next = new ArrayList<>(now.members());
             next.set(next.indexOf(member), member.joined(newcomer.instance()));
@@ -212,7 +239,9 @@ final class MemberChanges {
             if (member.observer() && !member.id().equals(except)) {
                 continue;
             }
-            if (!voting.remove(Members.raft(member)) && !member.id().equals(except)) {
+            boolean keepsVote =
+                    voting.remove(Members.raft(member)) && !member.instance().isEmpty();
+            if (!keepsVote && !member.id().equals(except)) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because(
                         member.id() + " was added and has not caught up yet; wait for it, or remove it");
             }

@@ -22,6 +22,10 @@ public final class Members implements Leadership.NodeIds {
     private final String instance;
     private final Membership first;
     private volatile Addressed last;
+    private volatile Logged logged = new Logged(0, Membership.NONE);
+
+    /** The members in the log of a candidate for a term. */
+    private record Logged(long term, Membership members) {}
 
     /** @param instance identifies this node's data folder */
     public Members(Store store, Formation formation, String instance, NodeConfig config) {
@@ -52,6 +56,25 @@ public final class Members implements Leadership.NodeIds {
         boolean isOfFormation = store.appliedTerm() >= formation.firstTerm();
         Membership stored = store.membership();
         return isOfFormation && stored.index() > 0 ? stored : first;
+    }
+
+    /** The term of the last applied entry. Read after {@link #current}, it is at least that of the list. */
+    public long appliedTerm() {
+        return store.appliedTerm();
+    }
+
+    /** This node is about to ask for votes, with these members in its log. */
+    public void standsFor(long term, Membership inLog) {
+        logged = new Logged(term, inLog);
+    }
+
+    /**
+     * The members whose votes and acknowledgements this node may count. Raft takes the voters from the log. So until a candidate has applied
+     * its log, the store may still list an instance whose vote another one has by now.
+     */
+    public Membership counted() {
+        Logged ofCandidate = logged;
+        return store.appliedTerm() < ofCandidate.term() ? ofCandidate.members() : current();
     }
 
     /** All members, with their addresses. */

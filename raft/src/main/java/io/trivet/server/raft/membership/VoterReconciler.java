@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings JRaft's configuration in line with the members in the log. The leader adds or removes one voter at a time, so
  * that any two quorums overlap (Ongaro's dissertation, 4.1). A new member receives the log without a vote until it has
- * caught up (4.2.1); JRaft takes care of that. If a leader dies half way, the next one does the rest.
+ * caught up (4.2.1); JRaft takes care of that. If a leader dies half way, the next one does the rest. A member
+ * without an instance has no place in the configuration.
  *
  * <p>Observers are JRaft's learners. One that gets a vote, or loses it, is first removed and then added again: if both
  * happened in one step, JRaft would end the replication to it.
@@ -84,6 +85,16 @@ public final class VoterReconciler implements Runnable {
      */
     Set<Address> currentVoters() {
         return node.configured(false);
+    }
+
+    /**
+     * Whether Raft counts on the node at an address, or is about to. Otherwise the configuration without it precedes any entry that this leader
+     * appends from now on, and is committed before that. Called on the thread, as {@link #currentVoters}.
+     */
+    boolean countsOn(Address peer) {
+        return (newVoter != null && Members.raft(newVoter).equals(peer))
+                || node.voters().all().contains(peer)
+                || node.configured(true).contains(peer);
     }
 
     /**
@@ -267,7 +278,8 @@ public final class VoterReconciler implements Runnable {
         Set<Address> staleVoters = new HashSet<>(voters);
         Set<Address> observers = node.configured(true);
         Set<Address> staleObservers = new HashSet<>(observers);
-        members.members()
+        members.members().stream()
+                .filter(member -> !member.instance().isEmpty())
                 .forEach(member -> (member.observer() ? staleObservers : staleVoters).remove(Members.raft(member)));
         for (Address peer : staleVoters) {
             return removeVoter(peer);
@@ -287,7 +299,7 @@ public final class VoterReconciler implements Runnable {
 
     private CompletableFuture<Void> removeObserver(Address peer, Membership members) {
         String what = members.members().stream()
-                .filter(member -> Members.raft(member).equals(peer))
+                .filter(member -> !member.observer() && Members.raft(member).equals(peer))
                 .findAny()
                 .map(promoted -> "preparing the observer " + promoted.id() + " for its vote")
                 .orElse("removing the observer " + peer);

@@ -52,6 +52,7 @@ public final class MemberNetwork implements AutoCloseable {
     private static final int VOTE_THREADS = 4;
 
     private final Address address;
+    private final Supplier<NodeIdentity> directory;
     private final IoThreads requestThread = IoThreads.start("trivet-members", 1);
     private final IoThreads replicationThread = IoThreads.start("trivet-replication", 1);
     private final ExecutorService voteThreads;
@@ -79,6 +80,7 @@ public final class MemberNetwork implements AutoCloseable {
             IoThreads clients,
             @Nullable TlsConnections tls,
             Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
+        this.directory = directory;
         address = config.raft().listen();
         voteThreads = scheduler.pool("trivet-votes", VOTE_THREADS);
         termThread = scheduler.pool("trivet-term", 1);
@@ -116,7 +118,11 @@ public final class MemberNetwork implements AutoCloseable {
     public void takePartInRaft(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
         this.guards = guards;
         server.takePartInRaft(
-                executor, new VoteRequestProcessor(voteThreads, rules, guards, firstTerm), guards, termThread);
+                executor,
+                new VoteRequestProcessor(
+                        voteThreads, rules, guards, firstTerm, directory.get().fence()),
+                guards,
+                termThread);
     }
 
     /** Whether this node may ask a member for its pre-vote; never before {@link #takePartInRaft}. Does not block. */

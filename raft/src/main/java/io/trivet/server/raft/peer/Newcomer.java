@@ -8,5 +8,6 @@ import io.trivet.statemachine.command.Level;
  *
  * @param identity of its data folder
  * @param level the {@link Level} that its version understands
+ * @param rejoins whether it asks to replace an earlier instance of that member, if there is one
  */
-public record Newcomer(NodeIdentity identity, int level) {}
+public record Newcomer(NodeIdentity identity, int level, boolean rejoins) {}

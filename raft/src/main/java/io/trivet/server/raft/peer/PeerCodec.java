@@ -156,6 +156,7 @@ public final class PeerCodec {
                 out.writeUTF(instance);
             }
             out.writeInt(introduction.level());
+            out.writeLong(introduction.term());
         });
     }
 
@@ -172,19 +173,25 @@ public final class PeerCodec {
         for (int left = in.readInt(); left > 0; left--) {
             removed.add(in.readUTF());
         }
-        return new Introduction(identity, new Membership(index, members, removed), readLevel(in), confirmed);
+        return new Introduction(
+                identity,
+                new Membership(index, members, removed),
+                readLevel(in),
+                confirmed,
+                in.available() == 0 ? 0 : in.readLong());
     }
 
     public static byte[] encode(Newcomer newcomer) {
         return write(out -> {
             write(newcomer.identity(), out);
             out.writeInt(newcomer.level());
+            out.writeBoolean(newcomer.rejoins());
         });
     }
 
     public static Newcomer decodeNewcomer(byte[] bytes) throws IOException {
         DataInputStream in = open(bytes);
-        return new Newcomer(readIdentity(in), readLevel(in));
+        return new Newcomer(readIdentity(in), readLevel(in), in.available() > 0 && in.readBoolean());
     }
 
     public static byte[] encode(Member member) {

@@ -6,13 +6,11 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.transport.Message;
 import io.trivet.server.transport.PeerConnection;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.UnsentException;
 import io.trivet.server.transport.WrongPeerException;
-import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -85,11 +83,6 @@ public final class PeerTransport {
                 .filter(peer -> peer != null && !peer.trouble.isEmpty())
                 .map(peer -> peer.trouble)
                 .collect(Collectors.joining("; "));
-    }
-
-    /** Asks a node to accept this one as the member with its id, if that node leads. Whether it did shows later. */
-    public void join(Address leader, NodeIdentity self, Deadline deadline) {
-        ask(leader, PeerRequest.Kind.JOIN, PeerCodec.encode(new Newcomer(self, Level.NEWEST)), deadline);
     }
 
     /**

@@ -27,6 +27,17 @@ public record RaftGuards(
         Predicate<Address> asks,
         LongPredicate waitsForDisk) {
 
+    /** The same guards, which first refuse the entries and snapshots of some leaders. */
+    public RaftGuards onlyOfTerms(LongPredicate terms) {
+        return new RaftGuards(
+                request -> terms.test(request.getTerm()) && entries.test(request),
+                request -> terms.test(request.getTerm()) && snapshots.test(request),
+                files,
+                votes,
+                asks,
+                waitsForDisk);
+    }
+
     /** JRaft's response to a message that it has not got. The sender tries again later. */
     static ErrorResponse refusal(String why) {
         return ErrorResponse.newBuilder()

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.google.protobuf.Message;
+import io.trivet.server.folder.Fence;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.PreVote;
 import io.trivet.server.raft.node.PreVoteRules;
@@ -22,25 +23,29 @@ import java.util.concurrent.Executor;
  * any number of them. Elections that begin earlier have their own rules.
  *
  * <p>After a takeover the log still has the old cluster's configurations. Members that are added at the old addresses get these first, and
- * could elect each other with them. So no candidate gets a vote whose log ends before the takeover's configuration.
+ * could elect each other with them. So no candidate gets a vote whose log ends before the takeover's configuration, or before this
+ * node's {@link Fence}.
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private final PreVoteRules rules;
     private final RaftGuards guards;
     private final long firstTerm;
+    private final Fence fence;
 
     /** @param firstTerm that of the formation's first entry */
-    VoteRequestProcessor(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
+    VoteRequestProcessor(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm, Fence fence) {
         super(executor);
         this.rules = rules;
         this.guards = guards;
         this.firstTerm = firstTerm;
+        this.fence = fence;
     }
 
     @Override
     public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
         PeerId candidate = new PeerId();
         if ((firstTerm > 0 && request.getLastLogTerm() <= firstTerm)
+                || !fence.admitsCandidate(request.getLastLogIndex(), request.getLastLogTerm())
                 || (candidate.parse(request.getServerId()) && !guards.votes().test(PeerIds.address(candidate)))) {
             return RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
         }

@@ -137,6 +137,11 @@ public final class JRaftLogStorage implements LogStorage {
         return open.lastIndex() < open.firstIndex() ? 0 : open.lastIndex();
     }
 
+    /** The last index on disk. Does not wait for the disk. */
+    public long syncedIndex() {
+        return syncedIndex;
+    }
+
     /** Whether it has never had an entry. */
     boolean isNew() {
         return log().lastIndex() == 0;

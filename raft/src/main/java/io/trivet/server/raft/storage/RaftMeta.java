@@ -49,6 +49,7 @@ public final class RaftMeta implements RaftMetaStorage {
     private final Stopwatch writing;
     private final BooleanSupplier isNew;
     private volatile boolean hasVoted;
+    private volatile Permit permit = (inTerm, candidate) -> true;
     private PeerId votedFor = PeerId.emptyPeer();
     private Consumer<RaftException> failed = failure -> {};
 
@@ -71,6 +72,16 @@ public final class RaftMeta implements RaftMetaStorage {
      */
     public record Vote(
             long term, String candidate, @Nullable String damage) {}
+
+    /** Asked before each vote is stored, with JRaft's lock. JRaft neither sends nor counts a vote that was not stored. */
+    @FunctionalInterface
+    public interface Permit {
+        boolean allowsVote(long term, String candidate);
+    }
+
+    public void require(Permit required) {
+        permit = required;
+    }
 
     /** Sets the term and the vote of a node that does not run. On disk when this returns. */
     public static void write(Path raft, long term, String candidate) throws IOException {
@@ -211,6 +222,11 @@ public final class RaftMeta implements RaftMetaStorage {
 
     @Override
     public boolean setTermAndVotedFor(long newTerm, PeerId candidate) {
+        boolean isAllowed = permit.allowsVote(newTerm, candidate.toString());
+        return store(newTerm, isAllowed ? candidate : PeerId.emptyPeer()) && isAllowed;
+    }
+
+    private boolean store(long newTerm, PeerId candidate) {
         writing.start();
         term.set(newTerm);
         votedFor = candidate;

@@ -85,7 +85,7 @@ public final class OwnLog {
     }
 
     /** The same, also for a lone voter that has just elected itself, and has not applied its log yet. */
-    synchronized Membership loggedMembers() {
+    public synchronized Membership loggedMembers() {
         EntryId last = log.last();
         if (!last.equals(membersAt)) {
             LogTail tail = LogTail.read(log, last.index(), store);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ElectionTimerTest {
     private static final long STALL = Duration.ofMillis(200).toNanos();
 
-    private final ElectionTimer timer = new ElectionTimer("test", CompletableFuture.completedFuture(null));
+    private final ElectionTimer timer = new ElectionTimer("test", CompletableFuture.completedFuture(null), () -> false);
 
     @AfterEach
     void stop() {
@@ -65,7 +65,7 @@ class ElectionTimerTest {
     void when_aNodeStarts_then_itsTimersWaitForTheEndOfTheStart() {
         AtomicBoolean hasStarted = new AtomicBoolean();
         CompletableFuture<Boolean> ran = new CompletableFuture<>();
-        Timer early = ElectionTimers.heldDuring(() -> {
+        Timer early = ElectionTimers.heldDuring(() -> false, () -> {
             Timer made = JRaftUtils.raftTimerFactory().getVoteTimer(true, "test");
             made.newTimeout(due -> ran.complete(hasStarted.get()), 0, TimeUnit.MILLISECONDS);
             LockSupport.parkNanos(STALL / 4); // it would run now

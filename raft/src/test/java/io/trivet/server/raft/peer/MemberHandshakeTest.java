@@ -66,7 +66,7 @@ class MemberHandshakeTest {
     }
 
     private static PeerResponse introduction(NodeIdentity node, Address own) {
-        return PeerResponse.ok(PeerCodec.encode(new Introduction(node, listing(node.nodeId(), own), 8, false)));
+        return PeerResponse.ok(PeerCodec.encode(new Introduction(node, listing(node.nodeId(), own), 8, false, 0)));
     }
 
     private static Membership listing(String id, Address raft, String... removed) {

@@ -54,9 +54,9 @@ class PeerCodecTest {
         Member member = new Member("n1", "abc", "h:1", "h:2");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Formation("f", List.of(member)));
         Introduction told =
-                new Introduction(identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true);
+                new Introduction(identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true, 5);
         assertEquals(told, PeerCodec.decodeIntroduction(PeerCodec.encode(told)));
-        Newcomer newcomer = new Newcomer(identity, 2);
+        Newcomer newcomer = new Newcomer(identity, 2, true);
         assertEquals(newcomer, PeerCodec.decodeNewcomer(PeerCodec.encode(newcomer)));
         assertEquals(member, PeerCodec.decodeMember(PeerCodec.encode(member)));
     }
@@ -127,10 +127,12 @@ class PeerCodecTest {
                 status, PeerCodec.decodeStatus(without(Integer.BYTES + ofDisk, PeerCodec.encode(status))), "of 0.4.0");
         assertEquals(status, PeerCodec.decodeStatus(without(ofDisk, PeerCodec.encode(status))), "of 0.5.0");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c");
-        Newcomer newcomer = new Newcomer(identity, 1);
-        assertEquals(newcomer, PeerCodec.decodeNewcomer(without(Integer.BYTES, PeerCodec.encode(newcomer))));
-        Introduction told = new Introduction(identity, Membership.NONE, 1, false);
-        assertEquals(told, PeerCodec.decodeIntroduction(without(Integer.BYTES, PeerCodec.encode(told))));
+        Newcomer newcomer = new Newcomer(identity, 1, false);
+        assertEquals(newcomer, PeerCodec.decodeNewcomer(without(Integer.BYTES + 1, PeerCodec.encode(newcomer))));
+        assertEquals(newcomer, PeerCodec.decodeNewcomer(without(1, PeerCodec.encode(newcomer))), "of 0.7.0");
+        Introduction told = new Introduction(identity, Membership.NONE, 1, false, 0);
+        assertEquals(told, PeerCodec.decodeIntroduction(without(Integer.BYTES + Long.BYTES, PeerCodec.encode(told))));
+        assertEquals(told, PeerCodec.decodeIntroduction(without(Long.BYTES, PeerCodec.encode(told))), "of 0.7.0");
     }
 
     private static byte[] without(int last, byte[] bytes) {

@@ -48,6 +48,7 @@ public final class TestMembers implements AutoCloseable {
                 base.dataDir(),
                 "test",
                 List.of(new NodeConfig.Member(id, raft, raft)),
+                base.cluster(),
                 base.http(),
                 base.raft(),
                 base.auth(),

@@ -113,6 +113,15 @@ public final class AuditLog implements AutoCloseable {
         return config.hasReads();
     }
 
+    /** Adds the line of a member's rejoin, which no client has requested. Returns false instead while it {@link #isRefusing}. */
+    public boolean recordRejoin(String member) {
+        if (isRefusing()) {
+            return false;
+        }
+        append(List.of(Json.asciiLine(line().put("op", "rejoin").put("member", member))));
+        return true;
+    }
+
     /** The beginning of a line. */
     ObjectNode line() {
         return Json.object().put("time", TIME.format(Instant.now())).put("node", nodeId);

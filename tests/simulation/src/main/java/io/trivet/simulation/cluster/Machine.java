@@ -128,7 +128,7 @@ public final class Machine {
         List<Address> voters =
                 config.members().stream().map(NodeConfig.Member::raft).toList();
         return new SimulatedStart.Report(
-                new Introduction(directory.identity(), members, Level.OLDEST, member.leader() != null),
+                new Introduction(directory.identity(), members, Level.OLDEST, member.leader() != null, 0),
                 new DonorReport(
                         config.nodeId(),
                         DonorReport.State.SOUND,

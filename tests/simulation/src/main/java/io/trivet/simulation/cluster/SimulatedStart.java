@@ -7,7 +7,6 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterJoin;
@@ -88,6 +87,7 @@ final class SimulatedStart {
                 ROOT,
                 "simulation",
                 listed,
+                DEFAULTS.cluster(),
                 DEFAULTS.http(),
                 DEFAULTS.raft(),
                 DEFAULTS.auth(),
@@ -113,7 +113,7 @@ final class SimulatedStart {
             NodeIdentity self = formed.get(id).identity();
             JoinRules.Step step =
                     new JoinRules(config, self, ROOT).next(new Responses<>(others, Map.of()), "formation");
-            formed.set(id, new DataDirectory(self.admitted(Objects.requireNonNull(step.formation())), RaftFiles.EMPTY));
+            formed.set(id, new DataDirectory(Objects.requireNonNull(step.admitted()), RaftFiles.EMPTY));
         }
         return formed;
     }
@@ -184,13 +184,13 @@ final class SimulatedStart {
         Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
         found.received().forEach((member, report) -> others.put(member, report.introduction()));
         NodeIdentity self = directory.identity();
-        Formation formation = new JoinRules(config, self, ROOT)
+        NodeIdentity admitted = new JoinRules(config, self, ROOT)
                 .next(new Responses<>(others, found.failures()), "another formation")
-                .formation();
-        if (formation != null) {
-            directory = new DataDirectory(self.admitted(formation), directory.raft());
+                .admitted();
+        if (admitted != null) {
+            directory = new DataDirectory(admitted, directory.raft());
         }
-        return formation != null;
+        return admitted != null;
     }
 
     private CompletableFuture<Void> askUntil(Predicate<Responses<NodeConfig.Member, Report>> isDone) {

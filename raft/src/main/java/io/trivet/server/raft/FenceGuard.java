@@ -1,0 +1,61 @@
+package io.trivet.server.raft;
+
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.Fence;
+import io.trivet.server.raft.storage.RaftMeta;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds JRaft to this node's {@link Fence}. Thread-safe. */
+final class FenceGuard implements RaftMeta.Permit {
+    private static final Logger LOG = LoggerFactory.getLogger(FenceGuard.class);
+
+    private final Fence fence;
+    private final String self;
+    private final LongSupplier lastIndex;
+    private volatile LongConsumer stands = term -> {};
+    private volatile boolean hasRefused;
+
+    /** @param lastIndex of the log or the snapshot; must not block */
+    FenceGuard(Fence fence, NodeConfig.Address self, LongSupplier lastIndex) {
+        this.fence = fence;
+        this.self = self.toString();
+        this.lastIndex = lastIndex;
+    }
+
+    /** @param listener receives each term for which this node stands, before it asks for a vote */
+    void onCandidacy(LongConsumer listener) {
+        stands = listener;
+    }
+
+    boolean isPassed() {
+        return fence.isPassedAt(lastIndex.getAsLong());
+    }
+
+    /** Past the fence JRaft refuses an old leader itself, and tells it the term. */
+    boolean admitsLeader(long term) {
+        return fence.admitsLeader(term) || isPassed();
+    }
+
+    /** A node whose address was once the only voter needs no pre-vote, and JRaft elects it while it starts. Only this stops it. */
+    @Override
+    public boolean allowsVote(long term, String candidate) {
+        if (!candidate.equals(self)) {
+            return true;
+        }
+        if (!isPassed()) {
+            LOG.warn("this node does not vote for itself, as it has not caught up since it joined");
+            hasRefused = true;
+            return false;
+        }
+        stands.accept(term);
+        return true;
+    }
+
+    /** Whether JRaft must not try again. Each attempt raises the term, which deposes the leader. */
+    boolean holdsElections() {
+        return hasRefused && !isPassed();
+    }
+}
