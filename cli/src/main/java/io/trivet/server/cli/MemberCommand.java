@@ -9,6 +9,7 @@ import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.sync.SyncCommand;
 import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
@@ -25,7 +26,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code trivet member}: lists the members of the cluster, and changes them. */
-@Command(name = "member", description = "Lists and changes the members of a running cluster.")
+@Command(
+        name = "member",
+        description = "Lists and changes the members of a running cluster.",
+        subcommands = SyncCommand.class)
 final class MemberCommand extends CommandGroup {
     private static final String ROW = "%-16s %-12s %-22s %-22s %8s %9s%s%n";
     private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(10);

@@ -21,14 +21,17 @@ public final class MemberProgress {
         return !member.observer() && of(member).equals(VOTES);
     }
 
+    public static boolean hasCaughtUp(Member member) {
+        return member.totalBytes() == 0 && member.appliedIndex() > 0 && member.lag() <= SMALL_LAG;
+    }
+
     public static String of(Member member) {
         if (member.totalBytes() > 0) {
             return "is loading its data, " + loaded(member);
         }
         return switch (member.role()) {
             case "unreachable" -> "does not answer yet";
-            case "observer" ->
-                member.appliedIndex() > 0 && member.lag() <= SMALL_LAG ? OBSERVES : catchingUp(member.lag());
+            case "observer" -> hasCaughtUp(member) ? OBSERVES : catchingUp(member.lag());
             case "learner" -> catchingUp(member.lag());
             default -> VOTES;
         };

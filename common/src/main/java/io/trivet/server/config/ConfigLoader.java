@@ -90,6 +90,33 @@ public final class ConfigLoader {
         return members.stream().map(Candidate::checked).toList();
     }
 
+    /**
+     * The ID of the cluster whose members a file lists. The file need not have a node_id.
+     *
+     * @throws ConfigException when the file cannot be read, has an error, or has no consistent list of members
+     */
+    public static String clusterId(Path file) throws ConfigException {
+        Values values = read(file);
+        values.problems.throwIfAny(file.toString());
+        if (values.memberLines() == null) {
+            values.problems.add("members", 0, "is missing");
+        }
+        new ConfigRules(values).checkMembers();
+        values.problems.throwIfAny(file.toString());
+        return values.require(Settings.CLUSTER_ID);
+    }
+
+    /** The members that a file lists, whatever else is wrong with it: it may be of a newer release, or be the reason for a rollback. */
+    public static List<Member> legibleMembers(Path file) {
+        Values values = read(file);
+        return values.memberLines() == null
+                ? List.of()
+                : Candidate.all(values).stream()
+                        .filter(member -> member.id() != null && member.raft() != null && member.http() != null)
+                        .map(Candidate::checked)
+                        .toList();
+    }
+
     private static Values read(Path file) {
         Values values = new Values();
         new ConfigFile(values).read(file);

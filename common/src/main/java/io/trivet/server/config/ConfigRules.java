@@ -59,10 +59,14 @@ final class ConfigRules {
         this.members = Candidate.all(values);
     }
 
-    void check() {
+    void checkMembers() {
         checkMembersExist();
         checkIds();
         checkAddresses();
+    }
+
+    void check() {
+        checkMembers();
         checkSelf();
         checkTimeouts();
         checkMemory();

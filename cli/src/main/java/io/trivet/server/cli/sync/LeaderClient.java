@@ -1,0 +1,56 @@
+package io.trivet.server.cli.sync;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.admin.ClusterStatus;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.config.ConfigException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Finds the leader and talks to it, because a follower's list of members may be out of date. One thread. */
+final class LeaderClient implements AutoCloseable {
+    private static final Duration SEARCH = Duration.ofSeconds(10);
+
+    private final Endpoints endpoints;
+    private final Goal goal;
+    private final TrivetClient anyNode;
+    private final Map<URI, TrivetClient> nodes = new HashMap<>();
+
+    LeaderClient(Endpoints endpoints, Goal goal) throws ConfigException {
+        this.endpoints = endpoints;
+        this.goal = goal;
+        this.anyNode = endpoints.connect(SEARCH);
+    }
+
+    /** The leader's own status, or any status of another cluster. Empty while no leader is known. */
+    Optional<ClusterStatus> status() {
+        ClusterStatus hint = anyNode.status();
+        if (!hint.clusterId().equals(goal.clusterId())) {
+            return Optional.of(hint);
+        }
+        return hint.members().stream()
+                .filter(member -> member.id().equals(hint.leader()))
+                .findAny()
+                .map(leader -> goal.voter(leader.id())
+                        .map(listed -> listed.http().toString())
+                        .orElse(leader.http()))
+                .map(address -> URI.create(hint.node().getScheme() + "://" + address))
+                .map(node -> node.equals(hint.node()) ? hint : at(node).status())
+                .filter(own -> Objects.equals(own.leader(), hint.leader()));
+    }
+
+    /** A client that sends each request once. */
+    TrivetClient at(URI node) {
+        return nodes.computeIfAbsent(node, endpoints::connectTo);
+    }
+
+    @Override
+    public void close() {
+        anyNode.close();
+        nodes.values().forEach(TrivetClient::close);
+    }
+}

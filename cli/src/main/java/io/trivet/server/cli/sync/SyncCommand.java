@@ -1,0 +1,102 @@
+package io.trivet.server.cli.sync;
+
+import io.trivet.server.cli.options.ClusterCommand;
+import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.records.Text;
+import io.trivet.server.client.ClusterException;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.Installation;
+import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.config.Settings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code trivet member sync}. */
+@Command(
+        name = "sync",
+        description = {
+            "Makes the members in --config the voters of the cluster. It waits for a leader, and then adds, promotes and removes one member at a time. If it is interrupted, run it again.",
+            "Listed observers are promoted. Unlisted observers stay, unless --previous lists them or they are pods of the same StatefulSet."
+        })
+public final class SyncCommand extends ClusterCommand {
+    @Option(
+            names = "--prepare",
+            description =
+                    "only adds new members as observers and demotes surplus voters, before their nodes start and stop")
+    private boolean isPreparation;
+
+    @Option(
+            names = "--previous",
+            paramLabel = "FILE",
+            description =
+                    "the configuration that --config replaces; if it is missing or lists the same members, no request is sent")
+    private @Nullable Path previous;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = FlagConverter.Wait.class,
+            description = "how long to wait in all; by default until there has been no progress for 10m")
+    private @Nullable Duration timeout;
+
+    @Option(names = "--dry-run", description = "prints the steps, and changes nothing")
+    private boolean isDryRun;
+
+    @Override
+    protected void run() throws ClusterException, ConfigException, InterruptedException {
+        Goal goal = goal();
+        if (previous != null && Files.notExists(previous)) {
+            show("nothing to do: there is no " + previous);
+        } else if (goal.isUnchanged()) {
+            show("nothing to do: " + previous + " lists the same members");
+        } else {
+            try (LeaderClient leader = new LeaderClient(endpoints, goal)) {
+                MemberSync sync = new MemberSync(leader, goal, timeout, this::show);
+                report(isDryRun ? sync.plan() : sync.run());
+            }
+        }
+    }
+
+    private Goal goal() throws ConfigException {
+        Path config = endpoints.areGiven() ? endpoints.config() : null;
+        if (config == null) {
+            throw misuse("name the configuration that lists the members with --config FILE");
+        }
+        String clusterId = ConfigLoader.clusterId(config);
+        List<Member> voters = ConfigLoader.members(config);
+        if (voters.size() > Settings.MAX_MEMBERS) {
+            throw misuse(config + " lists " + voters.size() + " members, but at most " + Settings.MAX_MEMBERS
+                    + " can vote; leave out the observers");
+        }
+        return new Goal(
+                clusterId, voters, previous == null ? List.of() : ConfigLoader.legibleMembers(previous), isPreparation);
+    }
+
+    private void report(SyncPlan plan) {
+        plan.obstacle().ifPresent(reason -> show("would wait: " + reason));
+        plan.steps().forEach(step -> show("would " + step));
+        if (!isPreparation) {
+            plan.otherObservers()
+                    .forEach(observer -> show("the observer " + observer.id() + " stays; to remove it, run "
+                            + Installation.command("member remove " + observer.id())));
+        }
+        if (plan.steps().isEmpty() && plan.obstacle().isEmpty()) {
+            String voters = plan.status().members().stream()
+                    .filter(member -> !member.observer())
+                    .map(member -> member.id())
+                    .collect(Collectors.joining(", "));
+            show((isPreparation ? "prepared" : "in sync") + ": the voters are " + voters);
+        }
+    }
+
+    private void show(String line) {
+        print(Text.line(line));
+    }
+}

@@ -1,0 +1,207 @@
+package io.trivet.server.cli.sync;
+
+import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.cli.sync.Step.Change;
+import io.trivet.server.client.MemberProgress;
+import io.trivet.server.config.Installation;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.Settings;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The way from one status of a cluster to a goal. It follows from that status alone, so a command can continue or reverse what another has
+ * begun. Pure functions.
+ *
+ * <ol>
+ *   <li>Surplus voters that are down or still joining leave. The former only enlarge the quorum, and the latter block all other changes.
+ *   <li>New members are added as observers, which count for no quorum even if they never start.
+ *   <li>They are promoted once all of them have caught up.
+ *   <li>The other surplus voters leave while all voters that stay are fit. A leader hands over first.
+ *   <li>Surplus observers are removed.
+ * </ol>
+ *
+ * <p>A preparation demotes the voters that leave, and omits steps 3 and 5.
+ */
+record SyncPlan(Goal goal, ClusterStatus status) {
+    /** Why the goal does not fit this cluster; waiting does not help. */
+    Optional<String> refusal() {
+        if (!status.clusterId().equals(goal.clusterId())) {
+            return Optional.of("the configuration is of cluster " + goal.clusterId() + ", but " + status.node()
+                    + " is of cluster " + status.clusterId());
+        } else if (members(this::isListed).isEmpty()) {
+            return Optional.of("the configuration lists none of the cluster's members");
+        } else if (goal.isPreparation() && members(this::staysVoter).isEmpty()) {
+            return Optional.of("the configuration lists none of the cluster's voters; leave out --prepare");
+        }
+        return goal.voters().stream()
+                .flatMap(listed -> status.members().stream().flatMap(member -> conflict(listed, member).stream()))
+                .findFirst();
+    }
+
+    private static Optional<String> conflict(NodeConfig.Member listed, Member member) {
+        boolean isNamed = listed.id().equals(member.id());
+        boolean isThere = listed.raft().toString().equals(member.raft());
+        if (isNamed && !isThere) {
+            return Optional.of(member.id() + " is at " + member.raft() + ", but the configuration has " + listed.raft()
+                    + "; correct that, or move it with " + Installation.command("member replace"));
+        } else if (!isNamed && (isThere || listed.http().toString().equals(member.http()))) {
+            return Optional.of("the configuration gives " + listed.id() + " an address of the member " + member.id());
+        }
+        return Optional.empty();
+    }
+
+    /** All that remains, in its order. */
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
+        idle().forEach(member -> steps.add(leave(member)));
+        List<String> missing = goal.voters().stream()
+                .map(NodeConfig.Member::id)
+                .filter(id -> members(member -> member.id().equals(id)).isEmpty())
+                .toList();
+        missing.forEach(id -> steps.add(new Step(Change.ADD, id)));
+
+        Deque<Member> leaving =
+                new ArrayDeque<>(members(member -> isSurplusVoter(member) && isActive(member) && !leads(member)));
+        leaving.addAll(members(member -> isSurplusVoter(member) && leads(member)));
+        if (!goal.isPreparation()) {
+            int staying = members(this::staysVoter).size();
+            for (String id : Stream.concat(
+                            members(this::awaitsPromotion).stream().map(Member::id), missing.stream())
+                    .toList()) {
+                staying++;
+                if (staying + leaving.size() > Settings.MAX_MEMBERS) {
+                    steps.addAll(handOverAndLeave(leaving.remove())); // makes room
+                }
+                steps.add(new Step(Change.PROMOTE, id));
+            }
+        }
+        leaving.forEach(member -> steps.addAll(handOverAndLeave(member)));
+        if (!goal.isPreparation()) {
+            members(member -> isUnlistedObserver(member) && goal.drops(member.id(), member.raft()))
+                    .forEach(member -> steps.add(leave(member)));
+        }
+        return steps;
+    }
+
+    /** Those that are joining come first. */
+    private List<Member> idle() {
+        return members(member -> isSurplusVoter(member) && !isActive(member) && !leads(member)).stream()
+                .sorted(Comparator.comparing(Member::votes))
+                .toList();
+    }
+
+    private List<Step> handOverAndLeave(Member member) {
+        return leads(member) ? List.of(new Step(Change.LEAD, successor()), leave(member)) : List.of(leave(member));
+    }
+
+    private Step leave(Member member) {
+        return new Step(goal.isPreparation() ? Change.DEMOTE : Change.REMOVE, member.id());
+    }
+
+    private String successor() {
+        return members(this::isListed).stream()
+                .max(Comparator.comparing(this::staysVoter)
+                        .thenComparingInt(member -> Objects.requireNonNullElse(member.leaderPriority(), 0)))
+                .orElseThrow()
+                .id();
+    }
+
+    /** Why the first step has to wait; without steps, why the goal is not reached yet. */
+    Optional<String> obstacle() {
+        if (status.leader() == null
+                || 2
+                                * members(member -> member.votes() && MemberProgress.answers(member))
+                                        .size()
+                        <= members(Member::votes).size()) {
+            return Optional.of("the cluster has no leader with a quorum");
+        } else if (!members(member -> leads(member) && member.observer()).isEmpty()) {
+            return Optional.of(status.leader() + " is handing over its leadership");
+        }
+        List<Step> steps = steps();
+        if (steps.isEmpty()) {
+            return unfit(member -> staysVoter(member) && !member.votes());
+        } else if (!idle().isEmpty()) {
+            boolean hasFit = members(this::isListed).stream()
+                    .anyMatch(member -> trouble(member).isEmpty());
+            return hasFit ? Optional.empty() : unfit(this::isListed);
+        }
+        return switch (steps.get(0).change()) {
+            case ADD -> Optional.empty();
+            case PROMOTE -> unfit(this::awaitsPromotion);
+            case LEAD, DEMOTE, REMOVE ->
+                members(this::isSurplusVoter).isEmpty()
+                        ? Optional.empty()
+                        : unfit(member -> goal.isPreparation() ? staysVoter(member) : isListed(member));
+        };
+    }
+
+    private Optional<String> unfit(Predicate<Member> which) {
+        return members(which).stream()
+                .flatMap(member -> trouble(member).map(words -> member.id() + " " + words).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> trouble(Member member) {
+        if (!MemberProgress.answers(member)) {
+            return Optional.of("does not respond");
+        } else if (!member.fault().isEmpty()) {
+            return Optional.of("has a fault: " + member.fault());
+        } else if (!member.shortage().isEmpty()) {
+            return Optional.of("has no space for more data: " + member.shortage());
+        } else if (!MemberProgress.hasCaughtUp(member)) {
+            return Optional.of(member.totalBytes() > 0 ? MemberProgress.of(member) : "is catching up");
+        }
+        return member.observer() || isActive(member) ? Optional.empty() : Optional.of("has no vote yet");
+    }
+
+    /** The listed members that have not caught up. */
+    List<Member> catchingUp() {
+        return members(member -> isListed(member) && !MemberProgress.hasCaughtUp(member));
+    }
+
+    /** The observers that the goal does not concern. */
+    List<Member> otherObservers() {
+        return members(member -> isUnlistedObserver(member) && !goal.drops(member.id(), member.raft()));
+    }
+
+    private static boolean isActive(Member member) {
+        return member.votes() && MemberProgress.votes(member);
+    }
+
+    private boolean isListed(Member member) {
+        return goal.voter(member.id()).isPresent();
+    }
+
+    private boolean staysVoter(Member member) {
+        return isListed(member) && !member.observer();
+    }
+
+    private boolean awaitsPromotion(Member member) {
+        return isListed(member) && member.observer();
+    }
+
+    private boolean isSurplusVoter(Member member) {
+        return !isListed(member) && !member.observer();
+    }
+
+    private boolean isUnlistedObserver(Member member) {
+        return !isListed(member) && member.observer();
+    }
+
+    private boolean leads(Member member) {
+        return member.id().equals(status.leader());
+    }
+
+    private List<Member> members(Predicate<Member> which) {
+        return status.members().stream().filter(which).toList();
+    }
+}

@@ -1,0 +1,123 @@
+package io.trivet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.PlayedNodes.Answer;
+import io.trivet.server.cli.Main;
+import io.trivet.server.failure.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code trivet member sync} makes of its files, and of rare responses. The nodes are played. */
+class MemberSyncCommandTest {
+    private static final String SURPLUS = ",{'id':'b','raft':'b:1','role':'follower','votes':true}";
+    private static final Answer OK = new Answer(200, "{}");
+
+    private final PlayedNodes nodes = new PlayedNodes();
+    private final Queue<Answer> script = new ConcurrentLinkedQueue<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final String leader = nodes.start(exchange -> {
+        requests.add(exchange.getRequestMethod().toString());
+        return script.remove();
+    });
+    private final String member =
+            "{id: a, raft: 'a:1', http: '" + URI.create(leader).getAuthority() + "'}";
+    private String config = "cluster_id: c\nmembers: [" + member + "]";
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    @Test
+    void when_aChangeIsUnderWayOrItsOutcomeUnknown_then_itGoesOnUntilTheLeaderConfirms() throws IOException {
+        Answer busy = problem(409, "change_under_way");
+        script.addAll(List.of(
+                status(SURPLUS),
+                busy,
+                status(SURPLUS),
+                problem(504, "unknown"),
+                status(""),
+                busy,
+                status(""),
+                OK,
+                status("")));
+
+        sync(0, "in sync");
+
+        assertEquals("GET DELETE GET DELETE GET PUT GET PUT GET", String.join(" ", requests));
+    }
+
+    @Test
+    void when_aFollowerIsOutOfDate_then_aDryRunHasTheLeadersMembers() throws IOException {
+        script.add(status(SURPLUS));
+
+        sync(0, "would remove b", "--dry-run", "--endpoint", nodes.start(exchange -> status("")));
+
+        assertEquals(List.of("GET"), requests);
+    }
+
+    @Test
+    void when_theTokenLacksOperate_then_itFailsAtOnce() throws IOException {
+        script.addAll(List.of(status(SURPLUS), problem(403, "forbidden")));
+
+        sync(ExitCode.CLUSTER.code(), "not in sync: forbidden");
+    }
+
+    @Test
+    void when_thePreviousFileIsMissingOrHasTheSameMembers_then_noRequestIsSent() throws IOException {
+        Path previous = folder.resolve("previous.yaml");
+        sync(0, "there is no", "--previous", previous.toString());
+        Files.writeString(previous, "of_a_newer_release: 1\nmembers: [{id: a, raft: 'a:1', http: 'a:2'}]");
+        sync(0, "the same members", "--previous", previous.toString());
+
+        assertEquals(List.of(), requests);
+    }
+
+    @Test
+    void when_theFileHasNoConsistentMembers_then_noRequestIsSent() throws IOException {
+        for (String wrong : List.of("node_id: a", "members: []", "members: [" + member + ", " + member + "]")) {
+            config = wrong;
+            sync(ExitCode.CONFIGURATION.code(), "members", "--endpoint", leader);
+        }
+
+        assertEquals(List.of(), requests);
+    }
+
+    private static Answer status(String others) {
+        String json =
+                "{'cluster_id':'c','leader':'a','level':9,'members':[{'id':'a','raft':'a:1','role':'leader','votes':true,'applied_index':1}"
+                        + others + "]}";
+        return new Answer(200, json.replace('\'', '"'));
+    }
+
+    private static Answer problem(int status, String code) {
+        return new Answer(status, "{\"code\":\"" + code + "\",\"detail\":\"" + code + "\"}");
+    }
+
+    private void sync(int code, String text, String... options) throws IOException {
+        Path file = Files.writeString(folder.resolve("trivet.yaml"), config);
+        String[] line = Stream.concat(
+                        Stream.of("member", "sync", "--wait", "30s", "--config", file.toString()), Stream.of(options))
+                .toArray(String[]::new);
+        StringWriter out = new StringWriter();
+        assertEquals(code, Main.run(new PrintWriter(out), new PrintWriter(out), line), out::toString);
+        assertTrue(out.toString().contains(text), out::toString);
+    }
+}
