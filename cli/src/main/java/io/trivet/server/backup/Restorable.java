@@ -62,9 +62,17 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
     /** A SHA-256 in hex, which tells it from every other. */
     String digest();
 
-    /** Equal for two members if, and only if, {@link #extract} makes the same store on both. */
+    /** Equal for two members only if {@link #extract} makes the same store on both. */
     default String origin() {
         return digest();
+    }
+
+    /**
+     * Whether its origin is the digest of its content instead, because two extracts of one point differ in their bytes. All other files keep
+     * the origin that earlier releases give them, so that members of different releases can restore one backup.
+     */
+    default boolean isExtract() {
+        return false;
     }
 
     long revision();

@@ -4,6 +4,7 @@ import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.ArchiveNote;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataRemoval;
@@ -126,29 +127,29 @@ public final class Restore {
         Optional<NodeUser> owner = NodeUser.other(root);
         Restorable backup = Restorable.verify(file, RecordLimits.of(config.limits()), progress);
         observer.done(Step.VERIFIED);
-        String origin = Origin.restored(backup.origin(), bump, dropTokens, config.members());
         long revision = backup.revision() + bump;
         Path aside = DataFolder.finishMoveAside(root);
         long used = 0;
-        if (isUsed()) {
+        String origin;
+        if (isUsed(root)) {
             try (DataFolder old = DataFolder.stopped(root)) {
-                if (isRestored(old.identity(), origin)) {
+                if (isRestored(old.identity(), backup, progress)) {
                     return new Result(backup, revision, 0, 0, true, null, List.of());
                 } else if (old.identity().state() != State.RESTORING) {
                     requirePermission(old.identity());
                     used = revision(old);
                     requireNewRevisions(used, backup.revision());
                     requireSpace(backup.storeBytes());
-                    requireSound(backup, progress);
+                    origin = verifiedOrigin(backup, progress);
                     aside = setAside(old);
                 } else {
                     clear(old);
-                    requireSound(backup, progress);
+                    origin = verifiedOrigin(backup, progress);
                 }
             }
         } else {
             requireSpace(backup.storeBytes());
-            requireSound(backup, progress);
+            origin = verifiedOrigin(backup, progress);
         }
         observer.done(Step.MOVED_ASIDE);
         List<String> warnings = new ArrayList<>();
@@ -162,6 +163,26 @@ public final class Restore {
         return new Result(backup, revision, used, tokens, false, aside, warnings);
     }
 
+    /**
+     * Whether a node's directory may have data. An interrupted restore has none, nor has an empty node that was never part of a cluster.
+     * Finishes an interrupted move, as a restore does.
+     */
+    public static boolean hasData(NodeConfig config) throws BackupException {
+        Path root = config.dataDir().toAbsolutePath().normalize();
+        DataFolder.finishMoveAside(root);
+        if (!isUsed(root)) {
+            return false;
+        }
+        try (DataFolder folder = DataFolder.stopped(root)) {
+            NodeIdentity identity = folder.identity();
+            boolean onlyWaited =
+                    identity.state() == State.NEW && identity.origin().equals(NodeIdentity.EMPTY);
+            return !onlyWaited && identity.state() != State.RESTORING;
+        } catch (Refusal e) { // the node repairs that, or explains it
+            return true;
+        }
+    }
+
     private List<String> warnings(StoredAccounts all) {
         StoredAccounts kept = dropTokens ? all.toBuilder().clearUsers().build() : all;
         List<String> warnings = new ArrayList<>(AccountWarnings.of(kept));
@@ -170,8 +191,12 @@ public final class Restore {
     }
 
     /** On the data directory's disk, which has space for the store. */
-    private void requireSound(Restorable backup, Progress progress) throws BackupException {
-        Verification.requireSound(backup, work(), progress);
+    private String verifiedOrigin(Restorable backup, Progress progress) throws BackupException {
+        return origin(Verification.origin(backup, work(), progress));
+    }
+
+    private String origin(String digest) {
+        return Origin.restored(digest, bump, dropTokens, config.members());
     }
 
     /** A hidden name, which is no part of a node. */
@@ -218,7 +243,7 @@ public final class Restore {
         }
     }
 
-    private boolean isUsed() throws BackupException {
+    private static boolean isUsed(Path root) throws BackupException {
         try {
             return DataFolder.isUsed(root);
         } catch (IOException e) {
@@ -226,11 +251,13 @@ public final class Restore {
         }
     }
 
-    private boolean isRestored(NodeIdentity identity, String origin) {
+    private boolean isRestored(NodeIdentity identity, Restorable backup, Progress progress) throws BackupException {
         return identity.state() == State.NEW
-                && identity.origin().equals(origin)
+                && !identity.origin().equals(NodeIdentity.EMPTY)
                 && identity.nodeId().equals(config.nodeId())
-                && identity.clusterId().equals(config.clusterId());
+                && identity.clusterId().equals(config.clusterId())
+                && identity.origin()
+                        .equals(backup.isExtract() ? verifiedOrigin(backup, progress) : origin(backup.origin()));
     }
 
     private void requirePermission(NodeIdentity identity) throws BackupException {

@@ -13,6 +13,9 @@ import java.util.function.Supplier;
 /** A backup that Trivet has made. */
 public record TrivetBackup(Path path, BackupFile file) implements Restorable {
 
+    /** Follows the version in the manifest of an extract of an archive. Earlier releases read any version, but no further field. */
+    public static final String EXTRACT = "+extract";
+
     static TrivetBackup verify(Path path, Progress progress) throws BackupException {
         return read(path, () -> BackupFile.verify(path, progress.begin("verified")));
     }
@@ -33,6 +36,11 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
     @Override
     public String digest() {
         return file.digest();
+    }
+
+    @Override
+    public boolean isExtract() {
+        return file.manifest().software().endsWith(EXTRACT);
     }
 
     @Override

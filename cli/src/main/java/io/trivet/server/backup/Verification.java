@@ -30,9 +30,7 @@ public record Verification(Restorable backup, AuditReport audit, String content)
      */
     public static Verification run(Path file, Path temporary, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(file, temporary, progress)) {
-            AuditReport audit = audit(file, backup, progress);
-            byte[] content = read(file, backup, progress.begin("hashed"), StoreView::digest);
-            return new Verification(backup.file(), audit, HexFormat.of().formatHex(content));
+            return new Verification(backup.file(), audit(file, backup, progress), content(file, backup, progress));
         }
     }
 
@@ -48,6 +46,18 @@ public record Verification(Restorable backup, AuditReport audit, String content)
             Store store = backup.store();
             return new Intact(new Incarnation(store.membership(), digested.revision()), store.wallMillis());
         }
+    }
+
+    /** As {@link #requireSound}, and returns what all members of a restored cluster must have in common. */
+    static String origin(Restorable digested, Path work, Progress progress) throws BackupException {
+        try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
+            audit(digested.path(), backup, progress);
+            return digested.isExtract() ? content(digested.path(), backup, progress) : digested.origin();
+        }
+    }
+
+    private static String content(Path file, ExtractedBackup backup, Progress progress) throws BackupException {
+        return HexFormat.of().formatHex(read(file, backup, progress.begin("hashed"), StoreView::digest));
     }
 
     private static AuditReport audit(Path file, ExtractedBackup backup, Progress progress) throws BackupException {

@@ -187,6 +187,16 @@ class RestoreTest {
         assertEquals(0, again.used());
     }
 
+    /** Releases up to 0.7.0 compare this text with their own. */
+    @Test
+    void when_aSavedBackupIsRestored_then_itsOriginHasTheDigestOfTheFile() throws Exception {
+        String digest = restore(config(1), false, step -> {}).backup().digest();
+
+        try (DataFolder restored = DataFolder.open(config(1))) {
+            assertTrue(restored.identity().origin().startsWith("backup:" + digest + "+" + BUMP + "@"));
+        }
+    }
+
     @Test
     void when_folderHoldsANode_then_itIsRefusedAndStays() throws Exception {
         NodeConfig config = config(1);

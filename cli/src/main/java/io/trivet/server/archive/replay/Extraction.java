@@ -15,6 +15,7 @@ import io.trivet.server.backup.Restore;
 import io.trivet.server.backup.Source;
 import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
+import io.trivet.server.backup.TrivetBackup;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
@@ -36,8 +37,9 @@ public final class Extraction {
     /**
      * @param time the backup is the cluster's state at this time
      * @param bump for a restore, so that it begins above every archived revision
+     * @param mayMove whether the goal is the last archived revision, whose last state changes with entries that make no revision
      */
-    public record Result(Saved saved, TimelineId timeline, Instant time, long bump) {}
+    public record Result(Saved saved, TimelineId timeline, Instant time, long bump, boolean mayMove) {}
 
     private final Session session;
     private final Goal goal;
@@ -173,8 +175,11 @@ public final class Extraction {
             throws DamageException, ArchiveException, BackupException {
         Store store = replay.replica().store();
         Instant time;
+        boolean mayMove = false;
         if (goal instanceof Goal.Revision wanted) {
             reach(wanted.revision(), catalog, timeline, replay);
+            Point end = Objects.requireNonNull(timeline.end());
+            mayMove = end.revision() == wanted.revision();
             time = Instant.ofEpochMilli(store.wallMillis());
         } else if (times != null) {
             TimeSearch search = times;
@@ -203,9 +208,13 @@ public final class Extraction {
                                     + ", so its last writes may be rolled back, or those of a copy; check them with archive changes");
         }
         long bump = Math.max(0, catalog.highestRevision() - store.revision()) + Restore.DEFAULT_BUMP;
-        Path checkpoint = replay.replica().checkpoint(version, time);
+        Path checkpoint = replay.replica().checkpoint(version + TrivetBackup.EXTRACT, time);
         return new Result(
-                target.save(new Checkpoint(checkpoint, replay), session.progress()), timeline.id(), time, bump);
+                target.save(new Checkpoint(checkpoint, replay), session.progress()),
+                timeline.id(),
+                time,
+                bump,
+                mayMove);
     }
 
     private interface Stop {

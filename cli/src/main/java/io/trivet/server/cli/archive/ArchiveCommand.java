@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             ListCommand.class,
             ChangesCommand.class,
             ExtractCommand.class,
+            RestoreCommand.class,
             VerifyCommand.class
         })
 public final class ArchiveCommand extends CommandGroup {}

@@ -9,7 +9,6 @@ import io.trivet.server.archive.replay.Session;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Target;
-import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.client.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -37,19 +37,8 @@ final class ExtractCommand extends ReplayCommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
 
-    @Option(
-            names = "--at",
-            paramLabel = "TIME",
-            converter = TimeConverter.class,
-            description = "the state at this time, " + TimeConverter.EXAMPLES)
-    private @Nullable Instant at;
-
-    @Option(
-            names = "--revision",
-            paramLabel = "N",
-            converter = FlagConverter.Revisions.class,
-            description = "the last state with this revision, which is the moment before revision N+1")
-    private @Nullable Long revision;
+    @Mixin
+    private final PointOptions point = new PointOptions();
 
     @Option(names = "--latest", description = "the end of the archive")
     private boolean isLatest;
@@ -62,7 +51,7 @@ final class ExtractCommand extends ReplayCommand {
 
     @Override
     void prepare() throws BackupException {
-        if ((at == null ? 0 : 1) + (revision == null ? 0 : 1) + (isLatest ? 1 : 0) != 1) {
+        if (point.goals().size() + (isLatest ? 1 : 0) != 1) {
             throw misuse("name the point with exactly one of --at TIME, --revision N and --latest");
         } else if (file.toString().equals("-") || Files.isDirectory(file)) {
             throw misuse("FILE must name a file, not a directory or standard output");
@@ -83,7 +72,7 @@ final class ExtractCommand extends ReplayCommand {
 
     @Override
     void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
-        Goal goal = at != null ? new Goal.At(at) : revision != null ? new Goal.Revision(revision) : new Goal.Latest();
+        Goal goal = isLatest ? new Goal.Latest() : point.goals().get(0);
         Target hidden = target.through(workDirectory(Disk.parent(file)).path());
         Extraction.Result result = new Extraction(session, goal, hidden, Version.current()).run(timeline);
         session.progress().begin("").accept(0); // ends the last pass before the result is printed

@@ -11,6 +11,7 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.ToolCommand;
+import io.trivet.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,12 @@ abstract class ReplayCommand extends ToolCommand {
     }
 
     /** Checks the command line, before anything is read. */
-    void prepare() throws BackupException {}
+    void prepare() throws BackupException, ConfigException {}
+
+    /** False ends the command before it reads a key or the archive. */
+    boolean isNeeded() throws BackupException {
+        return true;
+    }
 
     /** @param timeline null if the command line names none */
     abstract void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException;
@@ -75,8 +81,11 @@ abstract class ReplayCommand extends ToolCommand {
     }
 
     @Override
-    protected final void run() throws ArchiveException, BackupException, BucketException {
+    protected final void run() throws ArchiveException, BackupException, BucketException, ConfigException {
         prepare();
+        if (!isNeeded()) {
+            return;
+        }
         Identities identities = identities();
         Thread cleaner = new Thread(this::deleteDirectories, "trivet-stop");
         Runtime.getRuntime().addShutdownHook(cleaner);

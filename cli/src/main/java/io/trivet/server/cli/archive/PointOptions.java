@@ -1,0 +1,34 @@
+package io.trivet.server.cli.archive;
+
+import io.trivet.server.archive.replay.Goal;
+import io.trivet.server.cli.options.FlagConverter;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a fixed point of an archive. */
+final class PointOptions {
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "the state at this time, " + TimeConverter.EXAMPLES)
+    private @Nullable Instant at;
+
+    @Option(
+            names = "--revision",
+            paramLabel = "N",
+            converter = FlagConverter.Revisions.class,
+            description = "the last state with this revision, which is the moment before revision N+1")
+    private @Nullable Long revision;
+
+    /** One for each option that is given. */
+    List<Goal> goals() {
+        return Stream.<Goal>concat(
+                        Stream.ofNullable(at).map(Goal.At::new),
+                        Stream.ofNullable(revision).map(Goal.Revision::new))
+                .toList();
+    }
+}

@@ -1,0 +1,91 @@
+package io.trivet.server.cli.archive;
+
+import io.trivet.server.Version;
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.replay.Extraction;
+import io.trivet.server.archive.replay.Goal;
+import io.trivet.server.archive.replay.Session;
+import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.FileTarget;
+import io.trivet.server.backup.Restore;
+import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.RestoreOptions;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.NodeConfig;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code trivet archive restore}: extracts and restores, for members that cannot share a file. */
+@Command(
+        name = "restore",
+        description = {
+            "Restores one node's data directory from a point in time. Run it for each member, with the same point and options. Together they form a new cluster.",
+            "If it is interrupted, run it again."
+        })
+final class RestoreCommand extends ReplayCommand {
+    /** Members list the archive at different times. The bump is rounded up to this, so that they agree although the archive grows. */
+    private static final long BUMP_UNIT = 1_000_000_000;
+
+    @Mixin
+    private final PointOptions point = new PointOptions();
+
+    @Mixin
+    private final RestoreOptions options = new RestoreOptions();
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            converter = FlagConverter.Revisions.class,
+            description =
+                    "how far above the point's revision the new cluster starts; must be the same on all members; by default enough billions to pass every archived revision")
+    private @Nullable Long bump;
+
+    @Option(
+            names = "--if-empty",
+            description =
+                    "does nothing if the data directory has data; an interrupted restore has none, nor has a node that never joined a cluster")
+    private boolean ifEmpty;
+
+    @SuppressWarnings("NullAway.Init") // prepare sets it
+    private NodeConfig node;
+
+    @Override
+    void prepare() throws ConfigException {
+        if (point.goals().size() != 1) {
+            throw misuse("name the point with exactly one of --at TIME and --revision N");
+        }
+        node = options.node();
+    }
+
+    @Override
+    boolean isNeeded() throws BackupException {
+        if (ifEmpty && Restore.hasData(node)) {
+            print("nothing to do: " + node.dataDir() + " has data");
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
+        Goal goal = point.goals().get(0);
+        Path file = session.work().path().resolve("extract.trivet");
+        Extraction.Result extract =
+                new Extraction(session, goal, new FileTarget(file, false), Version.current()).run(timeline);
+        if (extract.mayMove()) {
+            note(goal
+                    + " is the last in the archive, so leases and tokens may still change in it; if the old cluster is still being archived, restore all members with --at "
+                    + extract.time());
+        }
+        if (isNeeded()) { // a node may have run meanwhile
+            long rounded = (extract.bump() + BUMP_UNIT - 1) / BUMP_UNIT * BUMP_UNIT;
+            Restore.Result result = options.restore(node, bump == null ? rounded : bump, ifEmpty)
+                    .run(file, session.progress());
+            session.progress().begin("").accept(0); // ends the last pass before the result is printed
+            RestoreOptions.report(node, result, out(), err());
+        }
+    }
+}

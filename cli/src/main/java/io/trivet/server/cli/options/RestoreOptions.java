@@ -1,0 +1,92 @@
+package io.trivet.server.cli.options;
+
+import io.trivet.server.Version;
+import io.trivet.server.backup.EtcdBackup;
+import io.trivet.server.backup.Restore;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NodeConfig;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options and the output of the commands that restore a data directory. */
+public final class RestoreOptions {
+    @Option(names = "--config", paramLabel = "FILE", required = true, description = "the node's configuration")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path config;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "overrides a setting, as for the server")
+    private List<String> overrides = List.of();
+
+    @Option(
+            names = "--move-aside",
+            description =
+                    "renames an existing data directory with a timestamp; otherwise an existing directory is an error")
+    private boolean moveAside;
+
+    @Option(
+            names = "--drop-tokens",
+            description =
+                    "omits the backup's tokens, which may have been revoked since; must be the same on all members")
+    private boolean dropTokens;
+
+    public NodeConfig node() throws ConfigException {
+        return ConfigLoader.load(config, overrides);
+    }
+
+    /** @param isEmpty whether the data directory is known to have no data, so that it needs no {@code --move-aside} */
+    public Restore restore(NodeConfig node, @Nullable Long bump, boolean isEmpty) {
+        return new Restore(node, bump, moveAside || isEmpty, dropTokens, Version.current());
+    }
+
+    public static void report(NodeConfig nodeConfig, Restore.Result result, PrintWriter out, PrintWriter err) {
+        if (result.used() >= result.revision()) {
+            err.printf(
+                    Locale.ROOT,
+                    "warning: the node that was here is at revision %d, so clients may take new records for those that"
+                            + " they know: restore all members again with a larger --bump-revision%n",
+                    result.used());
+        }
+        result.warnings().forEach(warning -> err.println("warning: " + warning));
+        err.flush();
+        print(nodeConfig, result, out);
+        out.flush();
+    }
+
+    private static void print(NodeConfig nodeConfig, Restore.Result result, PrintWriter out) {
+        if (result.movedAside() != null) {
+            out.printf(Locale.ROOT, "the data directory that was there is now %s%n", result.movedAside());
+        }
+        out.printf(
+                Locale.ROOT,
+                "%s %s in %s: %s; revisions go on above %d%n",
+                result.again() ? "nothing to do, this was restored already:" : "restored",
+                nodeConfig.nodeId(),
+                nodeConfig.dataDir(),
+                result.backup().description(),
+                result.revision());
+        if (result.backup() instanceof EtcdBackup etcd) {
+            if (result.tokens() > 0) {
+                out.printf(
+                        Locale.ROOT,
+                        "users: %d, roles: %d, as they were then; --drop-tokens leaves the users out%n",
+                        result.tokens(),
+                        etcd.summary().roles());
+                if (!etcd.summary().authEnabled()) {
+                    out.println("authentication is off in this file; etcdctl auth enable turns it on");
+                }
+            }
+            out.println("the TTL of leases restarts; etcd's history and the keys of its v2 API are not restored");
+        } else if (result.tokens() > 0) {
+            out.printf(
+                    Locale.ROOT,
+                    "its tokens work again, %d of them, also those that were revoked or changed since; --drop-tokens leaves"
+                            + " them out%n",
+                    result.tokens());
+        }
+    }
+}
