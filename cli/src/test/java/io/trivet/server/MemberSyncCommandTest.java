@@ -59,7 +59,7 @@ class MemberSyncCommandTest {
                 OK,
                 status("")));
 
-        sync(0, "in sync");
+        sync(0, "remove b\nwaiting: change_under_way\nwaiting: unknown\nin sync");
 
         assertEquals("GET DELETE GET DELETE GET PUT GET PUT GET", String.join(" ", requests));
     }

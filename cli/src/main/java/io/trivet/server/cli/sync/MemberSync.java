@@ -48,8 +48,11 @@ final class MemberSync {
     private final Map<String, Long> loaded = new HashMap<>();
 
     private final Map<String, Long> applied = new HashMap<>();
+
+    /** The reasons for waiting since the last step began. Nodes are asked in turn, so their reasons alternate. */
+    private final Set<String> shown = new HashSet<>();
+
     private Patience patience;
-    private String waitsFor = "";
 
     /** @param timeout null to wait for as long as there is progress */
     MemberSync(LeaderClient leader, Goal goal, @Nullable Duration timeout, Consumer<String> out) {
@@ -120,6 +123,7 @@ final class MemberSync {
     private void take(Step step, TrivetClient client) throws ClusterException, InterruptedException {
         if (begun.add(step)) {
             out.accept(step.toString());
+            shown.clear();
             extend();
         }
         switch (step.change()) {
@@ -173,8 +177,7 @@ final class MemberSync {
             throw stopped(
                     (timeout == null ? "no progress for " + WITHOUT_PROGRESS.toMinutes() + " minutes: " : "timed out: ")
                             + reason + "; run the command again to continue");
-        } else if (!reason.equals(waitsFor)) {
-            waitsFor = reason;
+        } else if (shown.add(reason)) {
             out.accept("waiting: " + reason);
         }
         Thread.sleep(PAUSE.toMillis());
