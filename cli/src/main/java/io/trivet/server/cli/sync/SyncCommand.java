@@ -8,7 +8,6 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig.Member;
-import io.trivet.server.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,10 +70,6 @@ public final class SyncCommand extends ClusterCommand {
         }
         String clusterId = ConfigLoader.clusterId(config);
         List<Member> voters = ConfigLoader.members(config);
-        if (voters.size() > Settings.MAX_MEMBERS) {
-            throw misuse(config + " lists " + voters.size() + " members, but at most " + Settings.MAX_MEMBERS
-                    + " can vote; leave out the observers");
-        }
         return new Goal(
                 clusterId, voters, previous == null ? List.of() : ConfigLoader.legibleMembers(previous), isPreparation);
     }
