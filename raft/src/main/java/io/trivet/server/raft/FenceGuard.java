@@ -3,7 +3,6 @@ package io.trivet.server.raft;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.Fence;
 import io.trivet.server.raft.storage.RaftMeta;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +14,7 @@ final class FenceGuard implements RaftMeta.Permit {
     private final Fence fence;
     private final String self;
     private final LongSupplier lastIndex;
-    private volatile LongConsumer stands = term -> {};
+    private volatile Runnable stands = () -> {};
     private volatile boolean hasRefused;
 
     /** @param lastIndex of the log or the snapshot; must not block */
@@ -25,8 +24,8 @@ final class FenceGuard implements RaftMeta.Permit {
         this.lastIndex = lastIndex;
     }
 
-    /** @param listener receives each term for which this node stands, before it asks for a vote */
-    void onCandidacy(LongConsumer listener) {
+    /** @param listener runs each time that this node stands, before it asks for a vote */
+    void onCandidacy(Runnable listener) {
         stands = listener;
     }
 
@@ -41,7 +40,7 @@ final class FenceGuard implements RaftMeta.Permit {
 
     /** A node whose address was once the only voter needs no pre-vote, and JRaft elects it while it starts. Only this stops it. */
     @Override
-    public boolean allowsVote(long term, String candidate) {
+    public boolean allowsVote(String candidate) {
         if (!candidate.equals(self)) {
             return true;
         }
@@ -50,7 +49,7 @@ final class FenceGuard implements RaftMeta.Permit {
             hasRefused = true;
             return false;
         }
-        stands.accept(term);
+        stands.run();
         return true;
     }
 

@@ -266,7 +266,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     }
 
     private void listen() {
-        fence.onCandidacy(term -> admitted.members().standsFor(term, ownLog.loggedMembers()));
+        fence.onCandidacy(() -> admitted.members().standsWith(ownLog.committedMembers()));
         node.onApplied(index -> {
             if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
                 timer.execute(this::reportApplied);

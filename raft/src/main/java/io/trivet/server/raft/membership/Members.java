@@ -22,10 +22,7 @@ public final class Members implements Leadership.NodeIds {
     private final String instance;
     private final Membership first;
     private volatile Addressed last;
-    private volatile Logged logged = new Logged(0, Membership.NONE);
-
-    /** The members in the log of a candidate for a term. */
-    private record Logged(long term, Membership members) {}
+    private volatile Membership committed = Membership.NONE;
 
     /** @param instance identifies this node's data folder */
     public Members(Store store, Formation formation, String instance, NodeConfig config) {
@@ -63,9 +60,9 @@ public final class Members implements Leadership.NodeIds {
         return store.appliedTerm();
     }
 
-    /** This node is about to ask for votes, with these members in its log. */
-    public void standsFor(long term, Membership inLog) {
-        logged = new Logged(term, inLog);
+    /** This node is about to ask for votes, and its log shows that these members are committed. */
+    public void standsWith(Membership inLog) {
+        committed = inLog;
     }
 
     /**
@@ -73,8 +70,9 @@ public final class Members implements Leadership.NodeIds {
      * its log, the store may still list an instance whose vote another one has by now.
      */
     public Membership counted() {
-        Logged ofCandidate = logged;
-        return store.appliedTerm() < ofCandidate.term() ? ofCandidate.members() : current();
+        Membership inLog = committed;
+        Membership applied = current();
+        return inLog.index() > applied.index() ? inLog : applied;
     }
 
     /** All members, with their addresses. */

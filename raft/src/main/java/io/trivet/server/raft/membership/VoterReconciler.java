@@ -6,7 +6,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.node.RaftNode;
+import io.trivet.server.raft.node.Reconfigurable;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
@@ -45,7 +45,7 @@ public final class VoterReconciler implements Runnable {
     private static final int MARGIN_PART = 10;
 
     private final Scheduler scheduler;
-    private final RaftNode node;
+    private final Reconfigurable node;
     private final MemberSource source;
     private final Leadership leadership;
     private final LeaderDrain drain;
@@ -62,7 +62,7 @@ public final class VoterReconciler implements Runnable {
     /** @param thread runs everything here, {@link #run} included */
     public VoterReconciler(
             Scheduler scheduler,
-            RaftNode node,
+            Reconfigurable node,
             MemberSource source,
             Leadership leadership,
             LeaderDrain drain,
@@ -173,9 +173,7 @@ public final class VoterReconciler implements Runnable {
      * cluster no other would follow. One that lacks entries will answer for those, and more would get the log cut under it.
      */
     private void remind() {
-        if (newVoter != null
-                && reminder.isDone()
-                && source.statusOf(newVoter).appliedIndex() >= node.log().lastIndex()) {
+        if (newVoter != null && reminder.isDone() && source.statusOf(newVoter).appliedIndex() >= node.lastIndex()) {
             reminder = proposer.proposeHere(new Command.Compact(0), Deadline.after(PROPOSAL, scheduler));
         }
     }
@@ -326,7 +324,7 @@ public final class VoterReconciler implements Runnable {
         // While the log is short, JRaft's margin is all of it. The vote of a member without any data would count at
         // once: a leader that
         // was alone could commit nothing until the other has received everything.
-        int margin = (int) Math.min(MAX_MARGIN, node.log().lastIndex() / MARGIN_PART);
+        int margin = (int) Math.min(MAX_MARGIN, node.lastIndex() / MARGIN_PART);
         return logged("giving " + member.id() + " a vote", node.addVoter(Members.raft(member), margin));
     }
 

@@ -3,7 +3,6 @@ package io.trivet.server.raft.node;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Raft has one lock, which it also holds while it writes its vote, and while it connects to a silent member. A method that <i>locks</i>
  * may thus wait for seconds, and must not be called on an I/O thread.
  */
-public interface RaftNode {
+public interface RaftNode extends Reconfigurable {
     /**
      * @param leader null when none is known
      * @param appliedIndex counts Raft's own entries too
@@ -26,8 +25,6 @@ public interface RaftNode {
     /** @param isBusy whether the voters are changing, or another transfer runs */
     record TransferRefusal(boolean isBusy, String reason) {}
 
-    Address self();
-
     boolean isLeader();
 
     /** Calls the reader with the lock held, or not at all if that is taken. The state is null once the node has failed or stops. */
@@ -35,8 +32,10 @@ public interface RaftNode {
 
     RaftLog log();
 
-    /** Locks. */
-    Voters voters();
+    @Override
+    default long lastIndex() {
+        return log().lastIndex();
+    }
 
     // Progress
 
@@ -64,26 +63,6 @@ public interface RaftNode {
 
     /** Completes with whether a quorum has confirmed this leader, and the commit index is applied. May never complete during a stop. */
     CompletableFuture<Boolean> confirmLeadership();
-
-    /**
-     * The voters, or the observers, of the current configuration. Locks.
-     *
-     * @throws FailureException when this node does not lead
-     */
-    Set<Address> configured(boolean observers);
-
-    /**
-     * Completes when the change is committed. Locks, as do the next three.
-     *
-     * @param margin how many entries the member may lack when it gets its vote
-     */
-    CompletableFuture<Void> addVoter(Address member, int margin);
-
-    CompletableFuture<Void> removeVoter(Address member);
-
-    CompletableFuture<Void> addObserver(Address member);
-
-    CompletableFuture<Void> removeObserver(Address member);
 
     /**
      * Begins a transfer, whose end is not reported. Locks.

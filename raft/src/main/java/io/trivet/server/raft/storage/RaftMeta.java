@@ -49,7 +49,7 @@ public final class RaftMeta implements RaftMetaStorage {
     private final Stopwatch writing;
     private final BooleanSupplier isNew;
     private volatile boolean hasVoted;
-    private volatile Permit permit = (inTerm, candidate) -> true;
+    private volatile Permit permit = candidate -> true;
     private PeerId votedFor = PeerId.emptyPeer();
     private Consumer<RaftException> failed = failure -> {};
 
@@ -76,7 +76,7 @@ public final class RaftMeta implements RaftMetaStorage {
     /** Asked before each vote is stored, with JRaft's lock. JRaft neither sends nor counts a vote that was not stored. */
     @FunctionalInterface
     public interface Permit {
-        boolean allowsVote(long term, String candidate);
+        boolean allowsVote(String candidate);
     }
 
     public void require(Permit required) {
@@ -222,7 +222,7 @@ public final class RaftMeta implements RaftMetaStorage {
 
     @Override
     public boolean setTermAndVotedFor(long newTerm, PeerId candidate) {
-        boolean isAllowed = permit.allowsVote(newTerm, candidate.toString());
+        boolean isAllowed = permit.allowsVote(candidate.toString());
         return store(newTerm, isAllowed ? candidate : PeerId.emptyPeer()) && isAllowed;
     }
 

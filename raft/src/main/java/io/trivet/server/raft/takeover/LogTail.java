@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param applied the index that the store had applied
  * @param lastOfTerms the last entry of each term, oldest first
  * @param membership once the store has applied them all
+ * @param committed the members before the last change: a leader changes only a list that it has applied
  * @param wallMillis the leader's clock at the last write
  * @param clusterMillis the cluster's latest time
  * @param accountChanges the commands that change tokens, users or roles, by their index
@@ -34,6 +35,7 @@ record LogTail(
         long applied,
         List<EntryId> lastOfTerms,
         Membership membership,
+        Membership committed,
         long wallMillis,
         long clusterMillis,
         List<Map.Entry<Long, Command>> accountChanges) {
@@ -42,6 +44,7 @@ record LogTail(
     static @Nullable LogTail read(RaftLog log, long lastIndex, Store store) {
         long applied = store.appliedIndex();
         Membership membership = store.membership();
+        Membership committed = membership;
         long wallMillis = store.wallMillis();
         long clusterMillis = store.time().millis();
         TreeMap<Long, EntryId> lastOfTerms = new TreeMap<>();
@@ -57,7 +60,9 @@ record LogTail(
                 wallMillis = proposal.wallMillis();
                 clusterMillis = Math.max(clusterMillis, proposal.clusterMillis());
                 for (Write write : proposal.writes()) {
-                    membership = after(membership, write.command(), index);
+                    Membership before = membership;
+                    membership = after(before, write.command(), index);
+                    committed = membership.index() > before.index() ? before : committed;
                     if (changesAccounts(write.command())) {
                         accountChanges.add(Map.entry(index, write.command()));
                     }
@@ -65,7 +70,13 @@ record LogTail(
             }
         }
         return new LogTail(
-                applied, List.copyOf(lastOfTerms.values()), membership, wallMillis, clusterMillis, accountChanges);
+                applied,
+                List.copyOf(lastOfTerms.values()),
+                membership,
+                committed,
+                wallMillis,
+                clusterMillis,
+                accountChanges);
     }
 
     /** The members once the store has applied the command at an index. */

@@ -35,6 +35,7 @@ public final class OwnLog {
     private final LongSupplier clusterMillis;
     private final RaftLog log;
     private Membership members = Membership.NONE;
+    private Membership committed = Membership.NONE;
     private @Nullable EntryId membersAt;
 
     /**
@@ -85,14 +86,21 @@ public final class OwnLog {
     }
 
     /** The same, also for a lone voter that has just elected itself, and has not applied its log yet. */
-    public synchronized Membership loggedMembers() {
+    synchronized Membership loggedMembers() {
         EntryId last = log.last();
         if (!last.equals(membersAt)) {
             LogTail tail = LogTail.read(log, last.index(), store);
             members = tail == null ? withSelf(context.members().current()) : members(tail, last);
+            committed = tail == null ? committed : tail.committed();
             membersAt = tail == null ? null : last;
         }
         return members;
+    }
+
+    /** The newest members of which the log shows that they are committed. Blocks as {@link #members()}. */
+    public synchronized Membership committedMembers() {
+        loggedMembers();
+        return committed;
     }
 
     private Membership members(LogTail tail, EntryId last) {
