@@ -43,6 +43,9 @@ enum Sabotage {
     DEPARTED_HOLDERS(DepartedHolders.class, "io.trivet.server.service.LockService", named("releaseUnwanted")),
     VOTES_TOO_EARLY(VotesTooEarly.class, "io.trivet.server.raft.repair.RepairPlan", named("silentVoters")),
     UNNOTICED_LOSS(UnnoticedLoss.class, "io.trivet.server.raft.repair.Inspection", named("proofOfLoss")),
+    ADMITTED_EARLY(AdmittedEarly.class, "io.trivet.server.raft.membership.VoterReconciler", named("countsOn")),
+    NO_FENCE(NoFence.class, "io.trivet.server.folder.Fence", isConstructor()),
+    REMOVED_VOTER(RemovedVoter.class, "io.trivet.server.raft.membership.Members", named("standsWith")),
     UNARCHIVED_ENTRY(UnarchivedEntry.class, "io.trivet.client.admin.LogPage", isConstructor()),
     DIFFERENT_ARCHIVE(DifferentArchive.class, "io.trivet.client.admin.LogPage$Entry", isConstructor()),
     DIFFERENT_REPLICA(DifferentReplica.class, "io.trivet.statemachine.ApplyBatch", named("put"));

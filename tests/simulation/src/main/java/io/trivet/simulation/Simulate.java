@@ -50,6 +50,9 @@ public final class Simulate implements ToolCommand {
             description = "with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail")
     private @Nullable Path trace;
 
+    @Option(names = "--members", description = "volumes are lost and return, and the cluster grows and shrinks")
+    private boolean members;
+
     Simulate() {}
 
     /** Runs a command line and ends the process with its exit code. */
@@ -70,7 +73,7 @@ public final class Simulate implements ToolCommand {
 
     @Override
     public int run(PrintStream out) throws IOException {
-        try (Simulation simulation = new Simulation(Scenarios.ALL)) {
+        try (Simulation simulation = new Simulation(members ? Scenarios.MEMBERS : Scenarios.ALL, members)) {
             return seed != null
                     ? again(out, simulation, seed, trace)
                     : many(

@@ -38,8 +38,8 @@ public final class Cluster {
     private int starts;
     private int level = Level.NEWEST;
 
-    /** Starts all nodes, with empty stores. */
-    public Cluster(EventLoop loop, Stores stores, int size) {
+    /** Starts all nodes, with empty stores, and with or without {@code cluster.rejoin}. */
+    public Cluster(EventLoop loop, Stores stores, int size, boolean rejoins) {
         this.loop = loop;
         this.network = new Network(loop);
         this.stores = stores;
@@ -52,7 +52,12 @@ public final class Cluster {
         List<DataDirectory> formed = SimulatedStart.form(members);
         for (int id = 0; id < size; id++) {
             machines.add(new Machine(
-                    loop, network, machines, members.get(id), SimulatedStart.config(id, members), formed.get(id)));
+                    loop,
+                    network,
+                    machines,
+                    members.get(id),
+                    SimulatedStart.config(id, members, rejoins),
+                    formed.get(id)));
             start(id);
         }
         members.get(0).campaign();
@@ -76,6 +81,11 @@ public final class Cluster {
                 .orElse(null);
     }
 
+    /** How many voters the last configuration of a running member has. */
+    public int voters(int id) {
+        return members.get(id).configuration().voters().current().size();
+    }
+
     /** When each leader of the run began to lead. */
     public List<Long> successions() {
         return successions;
@@ -89,7 +99,7 @@ public final class Cluster {
         }
     }
 
-    private void run(int id, SimulatedScheduler scheduler) {
+    private SimulatedMembers run(int id, SimulatedScheduler scheduler) {
         RaftMember member = members.get(id);
         Store store = stores.empty(id);
         Snapshot snapshot = member.snapshot();
@@ -112,8 +122,10 @@ public final class Cluster {
         }
         nodes.set(id, SimulatedNode.start(scheduler, log, store));
         ends.set(id, new CompletableFuture<>());
-        log.start();
+        SimulatedMembers guards = new SimulatedMembers(machines.get(id), member, log, store);
+        log.start(guards);
         loop.trace("n" + id, "starts");
+        return guards;
     }
 
     /** Ends a node as SIGKILL and the loss of power do. */
@@ -145,6 +157,14 @@ public final class Cluster {
             if (members.get(id).isLeader()) { // for what ends by itself it is as if another led afterwards
                 loop.after(time.toNanos(), () -> successions.add(loop.now()));
             }
+        }
+    }
+
+    /** Ends a pause early. */
+    public void resume(int id) {
+        SimulatedNode node = nodes.get(id);
+        if (node != null) {
+            node.scheduler().resume();
         }
     }
 
@@ -216,7 +236,10 @@ public final class Cluster {
         SimulatedNode node = nodes.get(id);
         if (node != null && node.store().appliedIndex() > 0) {
             Snapshot snapshot = new Snapshot(
-                    stores.snapshot(), node.store().appliedIndex(), node.store().appliedTerm());
+                    stores.snapshot(),
+                    node.store().appliedIndex(),
+                    node.store().appliedTerm(),
+                    members.get(id).configurationAt(node.store().appliedIndex()));
             loop.trace("n" + id, "takes a snapshot at index " + snapshot.index());
             node.store().checkpoint(snapshot.folder());
             members.get(id).compact(snapshot);

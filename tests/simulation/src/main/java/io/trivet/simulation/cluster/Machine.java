@@ -1,13 +1,15 @@
 package io.trivet.simulation.cluster;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.identity.Greeting;
 import io.trivet.server.raft.identity.Identity;
 import io.trivet.server.raft.identity.IdentityCheck;
-import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.repair.DonorReport;
 import io.trivet.server.raft.repair.Mark;
 import io.trivet.server.transport.WrongPeerException;
@@ -16,11 +18,13 @@ import io.trivet.simulation.engine.Network;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.raft.RaftMember;
-import io.trivet.statemachine.command.Level;
-import io.trivet.statemachine.command.Membership;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The disk of one member, and the start of its node. A cluster can repair only so much, so one machine at a time has a fault of its files. */
@@ -33,13 +37,19 @@ public final class Machine {
     private final IdentityCheck identities;
     private DataDirectory directory;
 
+    /** The directories that it has lost, and that may return. */
+    private final List<DataDirectory> lost = new ArrayList<>();
+
+    private int instances;
+    private @Nullable SimulatedMembers members;
+
     /** The directory while an empty one stands in its place; otherwise null. */
     private @Nullable DataDirectory unmounted;
 
     private boolean isDamaged;
     private @Nullable SimulatedStart starting;
 
-    /** Null unless the node runs. */
+    /** Null unless the node starts or runs. */
     private @Nullable SimulatedScheduler process;
 
     Machine(
@@ -55,30 +65,61 @@ public final class Machine {
         this.member = member;
         this.config = config;
         this.directory = directory;
-        this.identities = new IdentityCheck(config, () -> this.directory.identity());
+        this.identities = new IdentityCheck(config, this::identity);
     }
 
-    private void trace(String what) {
+    public NodeConfig config() {
+        return config;
+    }
+
+    RaftMember member() {
+        return member;
+    }
+
+    public NodeIdentity identity() {
+        return (starting == null ? directory : starting.directory()).identity();
+    }
+
+    Identity greets() {
+        return identities.own();
+    }
+
+    /** Null unless the node runs. */
+    public @Nullable SimulatedMembers members() {
+        return members;
+    }
+
+    Machine at(Address address) {
+        return all.get(address.port() - 1);
+    }
+
+    boolean reaches(Machine other) {
+        return other.member.id() == member.id() || network.connects(member.id(), other.member.id());
+    }
+
+    void trace(String what) {
         loop.trace("n" + member.id(), what);
     }
 
-    boolean isOn() {
-        return starting != null || process != null;
+    public boolean isOn() {
+        return process != null;
     }
 
     /** @param run the fifth phase, with the member's files loaded; it does not come after a refusal */
-    void start(SimulatedScheduler scheduler, Runnable run) {
-        SimulatedStart start = new SimulatedStart(
-                scheduler, config, directory, other -> ask(config.members().indexOf(other), scheduler), this::trace);
+    void start(SimulatedScheduler scheduler, Supplier<SimulatedMembers> run) {
+        process = scheduler;
+        SimulatedStart start = new SimulatedStart(scheduler, this, directory);
         starting = start;
         CompletableFuture<Void> started = start.run().thenAccept(admitted -> {
+            if (directory.identity().formation() == null) {
+                requireNoVote(admitted.identity());
+            }
             starting = null;
             directory = admitted;
             isDamaged = false;
             unmounted = null;
-            process = scheduler;
             member.load(admitted.raft());
-            run.run();
+            members = run.get();
         });
         started.exceptionally(failure -> {
             if (Threads.unwrap(failure) instanceof Refusal refusal) {
@@ -86,49 +127,70 @@ public final class Machine {
                 crash();
             } else { // a future would keep it from the run
                 loop.after(0, () -> {
-                    throw new IllegalStateException("a start has failed", failure);
+                    throw new IllegalStateException("a start has failed: " + Threads.unwrap(failure), failure);
                 });
             }
             return null;
         });
     }
 
-    private CompletableFuture<SimulatedStart.Report> ask(int name, SimulatedScheduler asking) {
-        CompletableFuture<SimulatedStart.Report> response = new CompletableFuture<>();
-        Greeting greeting = identities.greeting(config.members().get(name).raft());
-        int other = network.resolve(name);
-        network.deliver(member.id(), other, () -> {
-            SimulatedScheduler asked = all.get(other).process;
-            if (asked != null) {
-                asked.after(0, () -> {
-                    Identity found = all.get(other).identities.own();
-                    SimulatedStart.Report report = all.get(other).report();
-                    network.deliver(
-                            other,
-                            member.id(),
-                            () -> asking.after(0, () -> {
-                                try {
-                                    identities.verify(greeting, found);
-                                    response.complete(report);
-                                } catch (WrongPeerException e) {
-                                    trace(String.valueOf(e.getMessage()));
-                                    response.completeExceptionally(e);
-                                }
-                            }));
-                });
+    /** A newcomer must take no part in Raft before the earlier instance at its address has lost its vote. */
+    private void requireNoVote(NodeIdentity newcomer) {
+        trace("joins as " + newcomer.instance());
+        for (Machine other : all) {
+            if (other.members != null
+                    && other.members.current().members().stream()
+                            .anyMatch(listed -> listed.instance().equals(newcomer.instance()))
+                    && other.member.configurationAt(other.member.applied()).votes(member.address())) {
+                throw new IllegalStateException("a newcomer is admitted while its address has a vote");
+            }
+        }
+    }
+
+    /**
+     * Asks the node to which an address leads. Never completes if a message is lost.
+     *
+     * @param question runs there; null is no response
+     */
+    <T> CompletableFuture<T> ask(Address name, Function<Machine, @Nullable T> question) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        SimulatedScheduler asking = Objects.requireNonNull(process);
+        Greeting greeting = identities.greeting(name);
+        Machine other = all.get(network.resolve(name.port() - 1));
+        Runnable respond = () -> {
+            Identity found = other.greets();
+            T result = other.identities.accepts(greeting) ? question.apply(other) : null;
+            network.deliver(
+                    other.member.id(),
+                    member.id(),
+                    () -> asking.after(0, () -> {
+                        try {
+                            identities.verify(greeting, found);
+                            if (result != null) {
+                                response.complete(result);
+                            }
+                        } catch (WrongPeerException e) {
+                            trace(String.valueOf(e.getMessage()));
+                            response.completeExceptionally(e);
+                        }
+                    }));
+        };
+        network.deliver(member.id(), other.member.id(), () -> {
+            if (other.process != null) {
+                other.process.after(0, respond);
             }
         });
         return response;
     }
 
-    private SimulatedStart.Report report() {
+    /** Null unless the node runs, as for {@link #accept}. */
+    SimulatedStart.@Nullable Report report() {
+        if (members == null) {
+            return null;
+        }
         RaftFiles files = member.files();
-        Membership members = new Membership(
-                1, Objects.requireNonNull(directory.identity().formation()).members(), List.of());
-        List<Address> voters =
-                config.members().stream().map(NodeConfig.Member::raft).toList();
         return new SimulatedStart.Report(
-                new Introduction(directory.identity(), members, Level.OLDEST, member.leader() != null, 0),
+                members.introduction(),
                 new DonorReport(
                         config.nodeId(),
                         DonorReport.State.SOUND,
@@ -136,9 +198,15 @@ public final class Machine {
                         files.last(),
                         files.applied(),
                         member.applied(),
-                        voters,
+                        member.configuration().voters().all(),
                         Mark.NONE),
                 files);
+    }
+
+    @Nullable CompletableFuture<Void> accept(Newcomer newcomer) {
+        return members == null || process == null
+                ? null
+                : members.rejoins().accept(newcomer, Deadline.after(Duration.ofSeconds(2), process));
     }
 
     void crash() {
@@ -150,6 +218,32 @@ public final class Machine {
         }
         starting = null;
         process = null;
+        members = null;
+    }
+
+    DataDirectory emptyDirectory() {
+        return DataDirectory.empty(member.id(), "instance " + member.id() + "." + ++instances);
+    }
+
+    /** Gives a node that does not run an empty volume. */
+    public void loseVolume() {
+        swap(emptyDirectory());
+    }
+
+    /** The instances of the volumes that it has lost, the oldest first. */
+    public List<String> lostVolumes() {
+        return lost.stream().map(volume -> volume.identity().instance()).toList();
+    }
+
+    /** Gives it one of those in place of its own. */
+    public void returnVolume(String instance) {
+        swap(lost.remove(lostVolumes().indexOf(instance)));
+    }
+
+    private void swap(DataDirectory other) {
+        trace("has the volume of " + other.identity().instance());
+        lost.add(directory);
+        directory = other;
     }
 
     private boolean mayFail() {

@@ -12,7 +12,9 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.JoinRules;
 import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.Responses;
+import io.trivet.server.raft.rejoin.RemovedDirectory;
 import io.trivet.server.raft.repair.DonorReport;
 import io.trivet.server.raft.repair.Inspection;
 import io.trivet.server.raft.repair.NotYetException;
@@ -23,6 +25,7 @@ import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.raft.RaftMember;
+import io.trivet.statemachine.command.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,8 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -45,40 +46,37 @@ final class SimulatedStart {
     private static final Path ROOT = Path.of("data");
     private static final Duration TIMEOUT = Duration.ofMillis(200);
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
-    private static final NodeConfig DEFAULTS = defaults();
+    private static final NodeConfig DEFAULTS = settings();
+
+    /** Only rejoins read this election timeout. It is far shorter than Raft's, as safety must not depend on the wait. */
+    private static final NodeConfig REJOINING =
+            settings("cluster.rejoin=true", "cluster.max_rejoins_per_day=1000", "raft.election_timeout=100ms");
 
     /** What a running member tells a node that starts. */
     record Report(Introduction introduction, DonorReport donor, RaftFiles files) {}
 
     private final SimulatedScheduler scheduler;
     private final NodeConfig config;
-    private final Function<NodeConfig.Member, CompletableFuture<Report>> members;
-    private final Consumer<String> trace;
+    private final Machine machine;
     private DataDirectory directory;
 
-    /** @param members asks one; never completes if a message is lost */
-    SimulatedStart(
-            SimulatedScheduler scheduler,
-            NodeConfig config,
-            DataDirectory directory,
-            Function<NodeConfig.Member, CompletableFuture<Report>> members,
-            Consumer<String> trace) {
+    SimulatedStart(SimulatedScheduler scheduler, Machine machine, DataDirectory directory) {
         this.scheduler = scheduler;
-        this.config = config;
+        this.config = machine.config();
+        this.machine = machine;
         this.directory = directory;
-        this.members = members;
-        this.trace = trace;
     }
 
-    private static NodeConfig defaults() {
+    private static NodeConfig settings(String... overrides) {
         try {
-            return ConfigLoader.load(null, List.of());
+            return ConfigLoader.load(null, List.of(overrides));
         } catch (ConfigException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    static NodeConfig config(int id, List<RaftMember> all) {
+    static NodeConfig config(int id, List<RaftMember> all, boolean rejoins) {
+        NodeConfig base = rejoins ? REJOINING : DEFAULTS;
         List<NodeConfig.Member> listed = all.stream()
                 .map(member -> new NodeConfig.Member("n" + member.id(), member.address(), member.address()))
                 .toList();
@@ -87,13 +85,13 @@ final class SimulatedStart {
                 ROOT,
                 "simulation",
                 listed,
-                DEFAULTS.cluster(),
-                DEFAULTS.http(),
-                DEFAULTS.raft(),
-                DEFAULTS.auth(),
-                DEFAULTS.limits(),
-                DEFAULTS.retention(),
-                DEFAULTS.storage(),
+                base.cluster(),
+                base.http(),
+                base.raft(),
+                base.auth(),
+                base.limits(),
+                base.retention(),
+                base.storage(),
                 null);
     }
 
@@ -102,7 +100,7 @@ final class SimulatedStart {
         List<DataDirectory> formed = new ArrayList<>();
         all.forEach(member -> formed.add(DataDirectory.empty(member.id(), "instance " + member.id())));
         for (int id = 0; id < all.size(); id++) {
-            NodeConfig config = config(id, all);
+            NodeConfig config = config(id, all, false);
             Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
             for (int other = 0; other < all.size(); other++) {
                 others.put(
@@ -121,7 +119,8 @@ final class SimulatedStart {
     /** Completes with the directory from which the node may run, at once if it need ask no member. Fails with a {@link Refusal}. */
     CompletableFuture<DataDirectory> run() {
         return CompletableFuture.completedFuture(null)
-                .thenApply(begun -> local())
+                .thenCompose(begun -> renewIfRemoved())
+                .thenApply(renewed -> local())
                 .thenCompose(this::repair)
                 .thenCompose(repaired -> admit())
                 .thenApply(admitted -> directory);
@@ -131,6 +130,25 @@ final class SimulatedStart {
     DataDirectory end() {
         scheduler.end();
         return directory;
+    }
+
+    DataDirectory directory() {
+        return directory;
+    }
+
+    private CompletableFuture<Void> renewIfRemoved() {
+        if (!config.cluster().rejoins() || directory.raft().last().index() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return askUntil(found -> {
+            if (found.received().values().stream()
+                    .anyMatch(report -> RemovedDirectory.isAddedAgain(
+                            directory.identity(), config.self().raft(), report.introduction()))) {
+                machine.trace("moves its data aside");
+                directory = machine.emptyDirectory();
+            }
+            return true;
+        });
     }
 
     private Inspection local() {
@@ -143,7 +161,7 @@ final class SimulatedStart {
         if (rules.decide(files.damages(), List.of(), Instant.EPOCH) != RepairRules.Decision.REPAIR) {
             return CompletableFuture.completedFuture(null);
         }
-        trace.accept("repairs itself: " + files.damages().get(0).detail());
+        machine.trace("repairs itself: " + files.damages().get(0).detail());
         return askUntil(this::rebuild);
     }
 
@@ -162,14 +180,14 @@ final class SimulatedStart {
                     if (source.reach(plan.last())) {
                         RaftMeta.Vote vote = plan.hardState(own, source.base().term(), self);
                         directory = directory.with(source.upTo(plan.last().index(), vote, plan.applied()));
-                        trace.accept("has repaired itself, up to index "
+                        machine.trace("has repaired itself, up to index "
                                 + plan.last().index() + " in term " + vote.term());
                         return true;
                     }
                 }
             }
         } catch (NotYetException e) {
-            trace.accept("waits " + e.getMessage());
+            machine.trace("waits " + e.getMessage());
         }
         return false;
     }
@@ -184,9 +202,11 @@ final class SimulatedStart {
         Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
         found.received().forEach((member, report) -> others.put(member, report.introduction()));
         NodeIdentity self = directory.identity();
-        NodeIdentity admitted = new JoinRules(config, self, ROOT)
-                .next(new Responses<>(others, found.failures()), "another formation")
-                .admitted();
+        JoinRules.Step step =
+                new JoinRules(config, self, ROOT).next(new Responses<>(others, found.failures()), "another formation");
+        Newcomer newcomer = new Newcomer(self, Level.NEWEST, step.rejoins());
+        step.accepters().forEach(member -> machine.ask(member, other -> other.accept(newcomer)));
+        NodeIdentity admitted = step.admitted();
         if (admitted != null) {
             directory = new DataDirectory(admitted, directory.raft());
         }
@@ -200,7 +220,9 @@ final class SimulatedStart {
         return Responses.ofAll(
                         others,
                         Deadline.after(TIMEOUT, scheduler),
-                        (member, by) -> by.bound(members.apply(member), () -> FailureException.late("it is silent")))
+                        (member, by) -> by.bound(
+                                machine.ask(member.raft(), Machine::report),
+                                () -> FailureException.late("it is silent")))
                 .thenCompose(found -> {
                     if (isDone.test(found)) {
                         return CompletableFuture.completedFuture(null);

@@ -1,5 +1,8 @@
 package io.trivet.simulation.engine;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ public final class EventLoop {
     private final Trace trace;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final Random clients;
+    private final List<Trace> listeners = new ArrayList<>();
     private long now;
     private long added;
 
@@ -54,6 +58,12 @@ public final class EventLoop {
     /** Writes a line of the trace. */
     public void trace(String who, String what) {
         trace.line(now, who, what);
+        listeners.forEach(listener -> listener.line(now, who, what));
+    }
+
+    /** Has a scenario follow the trace, so that it can strike at a certain step. */
+    public void listen(Trace listener) {
+        listeners.add(listener);
     }
 
     /** Runs a task of no process later. */
@@ -63,6 +73,16 @@ public final class EventLoop {
 
     void add(long at, @Nullable SimulatedScheduler process, Runnable task) {
         events.add(new Event(Math.max(at, now), added++, process, task));
+    }
+
+    /** Makes the tasks due that have waited for the end of a pause. */
+    void advance(SimulatedScheduler process, long pausedUntil) {
+        List<Event> waiting = events.stream()
+                .filter(event -> process.equals(event.process) && event.at == pausedUntil)
+                .sorted()
+                .toList();
+        events.removeAll(new HashSet<>(waiting));
+        waiting.forEach(event -> add(now, process, event.task));
     }
 
     /** Runs everything that is due up to a time. */

@@ -38,6 +38,11 @@ public final class Network {
         return wrongNames.getOrDefault(name, name);
     }
 
+    /** Whether a request and its response could pass now. */
+    public boolean connects(int from, int to) {
+        return resolve(to) == to && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
+    }
+
     /** Has the name of one member lead to another. */
     public void misdirect(int name, int to) {
         wrongNames.put(name, to);

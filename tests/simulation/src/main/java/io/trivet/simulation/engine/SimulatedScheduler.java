@@ -72,6 +72,13 @@ public final class SimulatedScheduler implements Scheduler {
         pausedUntil = Math.max(pausedUntil, loop.now() + time.toNanos());
     }
 
+    public void resume() {
+        if (pausedUntil > loop.now()) {
+            loop.advance(this, pausedUntil);
+            pausedUntil = 0;
+        }
+    }
+
     long pausedUntil() {
         return pausedUntil;
     }

@@ -2,7 +2,9 @@ package io.trivet.simulation.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The log of one member: what it has synced outlasts a crash, and of the rest any part from its beginning on. */
@@ -10,6 +12,7 @@ final class RaftLog {
     private final List<RaftEntry> entries = new ArrayList<>();
     private @Nullable Snapshot snapshot;
     private long synced;
+    private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
 
     /** The last index that is only in the snapshot. */
     long base() {
@@ -48,9 +51,18 @@ final class RaftLog {
         }
         cutFrom(entry.index());
         entries.add(entry);
+        if (entry.configuration() != null) {
+            configurations.put(entry.index(), entry.configuration());
+        }
+    }
+
+    /** The last configuration up to an index, with its own index; null before the first. */
+    Map.@Nullable Entry<Long, Configuration> configuration(long upTo) {
+        return configurations.floorEntry(upTo);
     }
 
     private void cutFrom(long index) {
+        configurations.tailMap(index).clear();
         entries.subList((int) (index - base() - 1), entries.size()).clear();
         synced = Math.min(synced, last());
     }
@@ -71,6 +83,8 @@ final class RaftLog {
         snapshot = newer;
         entries.clear();
         entries.addAll(kept);
+        configurations.tailMap(last(), false).clear();
+        configurations.put(newer.index(), newer.configuration());
         synced = Math.max(newer.index(), Math.min(synced, last()));
     }
 }

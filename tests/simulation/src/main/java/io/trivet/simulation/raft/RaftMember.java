@@ -1,6 +1,7 @@
 package io.trivet.simulation.raft;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Fence;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.simulation.engine.EventLoop;
@@ -10,14 +11,19 @@ import io.trivet.simulation.engine.SimulatedThread;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a Raft group, after Ongaro's dissertation. Its term, its vote and the synced part of its log outlast {@link #crash}.
+ * One member of a Raft group, after Ongaro's dissertation, with JRaft's joint consensus. Its term, its vote and the synced part of its log outlast {@link #crash}.
  * Messages are tasks that {@link Network} has run at the receiver.
  */
 public final class RaftMember {
@@ -57,7 +63,10 @@ public final class RaftMember {
     private @Nullable RaftMember leader;
     private long heardAt;
     private long patience;
-    private int votes;
+    private @Nullable Guards guards;
+    private final Set<Address> votes = new HashSet<>();
+    private long firstOfTerm;
+    private @Nullable Address catchingUp;
     private long committed;
     private long applied;
     private final long[] matched;
@@ -84,7 +93,8 @@ public final class RaftMember {
      *
      * @param storeApplied the last entry that the replica's store has
      */
-    void start(SimulatedScheduler on, Replica of, long storeApplied) {
+    void start(SimulatedScheduler on, Replica of, Guards ofNode, long storeApplied) {
+        guards = ofNode;
         process = on;
         disk = on.thread("raft-log");
         applyThread = on.thread("raft-apply");
@@ -177,6 +187,10 @@ public final class RaftMember {
         return applied;
     }
 
+    long lastIndex() {
+        return log.last();
+    }
+
     long synced() {
         return log.synced();
     }
@@ -192,6 +206,7 @@ public final class RaftMember {
                 Arrays.fill(isAsked, false);
                 keepLeading();
             } else if (loop.now() - heardAt > patience) {
+                leader = null;
                 campaign();
             }
             tick(of);
@@ -200,18 +215,35 @@ public final class RaftMember {
 
     private void keepLeading() {
         long since = loop.now() - 2 * ELECTION_TIMEOUT.toNanos();
-        long reached = members.stream()
-                .filter(member -> member == this || answeredAt[member.id] >= since)
-                .count();
-        if (isMajority(reached)) {
+        if (isQuorum(member -> member == this || answeredAt[member.id] >= since)) {
             replicate();
         } else {
             follow(term, null);
         }
     }
 
-    private boolean isMajority(long count) {
-        return 2 * count > members.size();
+    private boolean isQuorum(Predicate<RaftMember> some) {
+        return configuration().voters().areQuorum(voter -> some.test(at(voter)));
+    }
+
+    private RaftMember at(Address address) {
+        return members.get(address.port() - 1);
+    }
+
+    private Guards guards() {
+        return Objects.requireNonNull(guards);
+    }
+
+    private Fence fence() {
+        return guards().identity().fence();
+    }
+
+    /** Sends a request over a connection, which ends with the receiver's process. */
+    private void ask(RaftMember to, Runnable request) {
+        SimulatedScheduler receiver = to.process;
+        if (receiver != null && guards().connectsTo(to)) {
+            network.send(id, to.id, () -> receiver.after(0, request));
+        }
     }
 
     private void send(RaftMember to, Runnable message) {
@@ -224,30 +256,83 @@ public final class RaftMember {
         });
     }
 
+    // The configuration
+
+    /** The log's last one, committed or not. */
+    public Configuration configuration() {
+        return configurationAt(log.last());
+    }
+
+    public Configuration configurationAt(long index) {
+        Map.Entry<Long, Configuration> logged = log.configuration(index);
+        return logged == null ? guards().first() : logged.getValue();
+    }
+
+    boolean isConfigurationCommitted() {
+        Map.Entry<Long, Configuration> logged = log.configuration(log.last());
+        return logged == null || logged.getKey() <= committed;
+    }
+
+    /** Has the leader send its log to a new member; null ends that. */
+    void catchUp(@Nullable Address member) {
+        catchingUp = member;
+        if (member != null) {
+            matched[at(member).id] = 0;
+            next[at(member).id] = log.last() + 1;
+        }
+    }
+
+    /** How many entries a member lacks, as far as the leader knows. */
+    long lag(Address member) {
+        return log.last() - matched[at(member).id];
+    }
+
+    void configure(Configuration changed) {
+        append(new byte[0], changed);
+    }
+
+    private boolean isReplicatedTo(RaftMember other) {
+        Configuration now = configuration();
+        return now.votes(other.address())
+                || now.observers().contains(other.address())
+                || other.address().equals(catchingUp);
+    }
+
     // Elections
 
     /** Asks for votes now, as when the timeout has passed or the leader hands over. */
     public void campaign() {
-        if (process == null || role == Role.LEADER) {
+        if (process == null
+                || role == Role.LEADER
+                || !configuration().votes(address())
+                || !fence().isPassedAt(log.last())) {
             return;
+        } else if (!isQuorum(other ->
+                !other.runs() || other.leader == null || other.configuration().votes(address()))) {
+            return; // it has missed its removal, and a pre-vote would stop it
         }
         term++;
         vote = this;
         role = Role.CANDIDATE;
         leader = null;
-        votes = 1;
+        votes.clear();
+        guards().stands();
         heard();
         long asked = term;
         long last = log.last();
         long lastTerm = log.termAt(last);
         for (RaftMember other : members) {
-            if (other != this) {
-                send(other, () -> other.vote(this, asked, last, lastTerm));
+            if (other != this && configuration().votes(other.address())) {
+                ask(other, () -> other.vote(this, asked, last, lastTerm));
             }
         }
+        voted(this, guards().identity().instance(), term);
     }
 
     private void vote(RaftMember candidate, long ofTerm, long last, long lastTerm) {
+        if (!fence().admitsCandidate(last, lastTerm)) {
+            return;
+        }
         if (ofTerm > term) {
             follow(ofTerm, null);
         }
@@ -256,19 +341,26 @@ public final class RaftMember {
         if (ofTerm == term && hasAll && (vote == null || vote == candidate)) {
             vote = candidate;
             heard();
-            send(candidate, () -> candidate.voted(ofTerm));
+            String instance = guards().identity().instance();
+            send(candidate, () -> candidate.voted(this, instance, ofTerm));
         }
     }
 
-    private void voted(long ofTerm) {
-        if (role == Role.CANDIDATE && term == ofTerm && isMajority(++votes)) {
+    private void voted(RaftMember voter, String instance, long ofTerm) {
+        if (role != Role.CANDIDATE || term != ofTerm) {
+            return;
+        }
+        guards().counts(voter, instance);
+        votes.add(voter.address());
+        if (configuration().voters().areQuorum(votes::contains)) {
+            catchingUp = null;
             role = Role.LEADER;
             leader = this;
             Arrays.fill(next, log.last() + 1);
             Arrays.fill(matched, 0);
             Arrays.fill(answeredAt, loop.now());
             trace("leads term " + term);
-            append(new byte[0]);
+            firstOfTerm = append(new byte[0], configuration());
         }
     }
 
@@ -298,8 +390,12 @@ public final class RaftMember {
 
     /** Adds an entry to the log of the leader, and returns its index. */
     long append(byte[] data) {
+        return append(data, null);
+    }
+
+    private long append(byte[] data, @Nullable Configuration configuration) {
         long index = log.last() + 1;
-        log.put(new RaftEntry(index, term, data));
+        log.put(new RaftEntry(index, term, data, configuration));
         sync(() -> {
             matched[id] = log.synced();
             commit();
@@ -324,7 +420,7 @@ public final class RaftMember {
 
     private void replicate() {
         for (RaftMember other : members) {
-            if (other != this && !isAsked[other.id]) {
+            if (other != this && !isAsked[other.id] && isReplicatedTo(other)) {
                 isAsked[other.id] = true;
                 replicate(other);
             }
@@ -336,17 +432,19 @@ public final class RaftMember {
         long known = committed;
         Snapshot snapshot = log.snapshot();
         if (snapshot != null && next[to.id] <= log.base()) {
-            send(to, () -> to.install(this, asked, snapshot));
+            ask(to, () -> to.install(this, asked, snapshot));
             return;
         }
         long before = next[to.id] - 1;
         long beforeTerm = log.termAt(before);
         List<RaftEntry> entries = log.range(before + 1, Math.min(log.last(), before + MOST_ENTRIES));
-        send(to, () -> to.take(this, asked, before, beforeTerm, entries, known));
+        ask(to, () -> to.take(this, asked, before, beforeTerm, entries, known));
     }
 
     private boolean hears(RaftMember from, long ofTerm) {
-        if (ofTerm < term) {
+        if (!fence().admitsLeader(ofTerm) && !fence().isPassedAt(log.last())) {
+            return false;
+        } else if (ofTerm < term) {
             long newer = term;
             send(from, () -> from.hearOf(newer));
             return false;
@@ -407,7 +505,7 @@ public final class RaftMember {
     }
 
     private void answered(RaftMember by, long ofTerm, boolean hasTaken, long last) {
-        if (role != Role.LEADER || term != ofTerm) {
+        if (role != Role.LEADER || term != ofTerm || !isReplicatedTo(by)) {
             return;
         }
         answeredAt[by.id] = loop.now();
@@ -419,7 +517,7 @@ public final class RaftMember {
         } else {
             next[by.id] = Math.max(matched[by.id], last) + 1;
         }
-        if (next[by.id] <= log.last()) {
+        if (isLeader() && next[by.id] <= log.last()) {
             isAsked[by.id] = true;
             replicate(by);
         }
@@ -427,12 +525,19 @@ public final class RaftMember {
 
     /** What a majority has synced is committed, if the last of it is of this term (section 3.6.2). */
     private void commit() {
-        long[] sorted = matched.clone();
-        Arrays.sort(sorted);
-        long majority = sorted[(sorted.length - 1) / 2];
+        long majority = Arrays.stream(matched)
+                .filter(index -> index > committed && isQuorum(member -> matched[member.id] >= index))
+                .max()
+                .orElse(0);
         if (role == Role.LEADER && majority > committed && log.termAt(majority) == term) {
             committed = majority;
             applySoon();
+            Configuration now = configuration();
+            if (isConfigurationCommitted() && now.isJoint()) {
+                configure(Configuration.of(now.voters().current(), now.observers()));
+            } else if (isConfigurationCommitted() && !now.votes(address())) {
+                follow(term, null);
+            }
         }
     }
 
@@ -453,7 +558,7 @@ public final class RaftMember {
         applied = end;
         noted = end > noted.index() ? new EntryId(end, log.termAt(end)) : noted;
         replica.apply(entries);
-        boolean hasBegun = entries.stream().anyMatch(entry -> entry.term() == term && entry.data().length == 0);
+        boolean hasBegun = entries.stream().anyMatch(entry -> entry.term() == term && entry.index() == firstOfTerm);
         if (hasBegun && role == Role.LEADER) {
             replica.leads(term);
         }
@@ -492,16 +597,23 @@ public final class RaftMember {
         }
         long index = committed;
         long asked = term;
-        int[] confirmed = {1};
+        Set<Integer> confirmed = new HashSet<>();
+        Consumer<RaftMember> confirm = by -> {
+            boolean wasQuorum = isQuorum(member -> confirmed.contains(member.id));
+            confirmed.add(by.id);
+            if (role == Role.LEADER
+                    && term == asked
+                    && !wasQuorum
+                    && isQuorum(member -> confirmed.contains(member.id))) {
+                found.accept(index);
+            }
+        };
+        confirm.accept(this);
         for (RaftMember other : members) {
-            if (other != this) {
-                send(other, () -> {
-                    if (other.term <= asked) {
-                        other.send(this, () -> {
-                            if (role == Role.LEADER && term == asked && ++confirmed[0] == members.size() / 2 + 1) {
-                                found.accept(index);
-                            }
-                        });
+            if (other != this && configuration().votes(other.address())) {
+                ask(other, () -> {
+                    if (other.term <= asked && other.fence().admitsLeader(asked)) {
+                        other.send(this, () -> confirm.accept(other));
                     }
                 });
             }

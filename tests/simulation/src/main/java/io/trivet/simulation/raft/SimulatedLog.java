@@ -9,6 +9,7 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.membership.Proposer;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -105,8 +106,8 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     }
 
     /** Takes part in the cluster from now on. */
-    public void start() {
-        member.start(scheduler, this, store.appliedIndex());
+    public void start(Guards guards) {
+        member.start(scheduler, this, guards, store.appliedIndex());
         timer.every(Duration.ofSeconds(1), () -> {
             if (level.current() < Level.NEWEST && leadership.isEstablished()) {
                 members().thenAccept(level::update);
@@ -119,6 +120,18 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     public SimulatedScheduler scheduler() {
         return scheduler;
+    }
+
+    public Leadership leadership() {
+        return leadership;
+    }
+
+    public ClusterLevel level() {
+        return level;
+    }
+
+    public Proposer proposer() {
+        return sender;
     }
 
     // Writes

@@ -15,6 +15,9 @@ public interface Scenario {
      */
     void step(Run run, Random random);
 
+    /** Called after the last step. No further fault may begin. */
+    default void calm(Run run) {}
+
     /** Called when all faults have been repaired for some seconds, so that the cluster must serve. */
     default void recovered(Run run) {}
 

@@ -28,6 +28,7 @@ public final class Simulation implements AutoCloseable {
 
     private static final Duration MOMENT = Duration.ofMillis(10);
     private static final int MOMENTS = 100;
+    private static final int SLOWER_FOR_MEMBERS = 5;
 
     /**
      * A scenario, and how often it has its turn.
@@ -40,8 +41,16 @@ public final class Simulation implements AutoCloseable {
     private final ErrorLog errors = ErrorLog.open();
     private final List<Part> parts;
 
+    private final boolean changesMembers;
+
     public Simulation(List<Part> parts) {
+        this(parts, false);
+    }
+
+    /** @param changesMembers whether the nodes have {@code cluster.rejoin}, and the time that changes of the members take */
+    public Simulation(List<Part> parts, boolean changesMembers) {
         this.parts = parts;
+        this.changesMembers = changesMembers;
     }
 
     /** The steps of a seed. */
@@ -57,7 +66,7 @@ public final class Simulation implements AutoCloseable {
      */
     public List<String> run(long seed, List<Step> steps, Trace trace) {
         EventLoop loop = new EventLoop(seed, (nanos, who, what) -> trace.line(nanos, who, withoutAddresses(what)));
-        Run run = new Run(loop, new Cluster(loop, stores, new Random(seed).nextInt(4) == 0 ? 5 : 3));
+        Run run = new Run(loop, new Cluster(loop, stores, new Random(seed).nextInt(4) == 0 ? 5 : 3, changesMembers));
         try {
             play(run, steps);
         } catch (RuntimeException | Error e) {
@@ -80,15 +89,17 @@ public final class Simulation implements AutoCloseable {
         EventLoop loop = run.loop();
         List<Scenario> scenarios =
                 parts.stream().map(part -> part.begin().get()).toList();
+        int slower = changesMembers ? SLOWER_FOR_MEMBERS : 1;
         loop.runUntil(START.toNanos());
         scenarios.forEach(scenario -> scenario.begin(run));
         for (Step step : steps) {
-            loop.runUntil(START.toNanos() + step.at());
+            loop.runUntil(START.toNanos() + slower * step.at());
             loop.trace("step", String.valueOf(step.number()));
             scenarios.get(step.scenario()).step(run, new Random(step.seed()));
         }
+        scenarios.forEach(scenario -> scenario.calm(run));
         run.cluster().repair();
-        loop.runUntil(loop.now() + RECOVERY.toNanos());
+        loop.runUntil(loop.now() + slower * RECOVERY.toNanos());
         scenarios.forEach(scenario -> scenario.recovered(run));
         loop.runUntil(loop.now() + QUIET.toNanos());
         scenarios.forEach(scenario -> scenario.check(run).forEach(run::complain));

@@ -19,6 +19,14 @@ public final class Faults implements Scenario {
     private static final int RUNS_TO_A_QUIET_ONE = 4;
 
     private boolean isQuiet;
+    private boolean sparesFiles;
+
+    /** For runs in which a quorum may have no second copy of a file. */
+    static Faults sparingFiles() {
+        Faults faults = new Faults();
+        faults.sparesFiles = true;
+        return faults;
+    }
 
     @Override
     public void begin(Run run) {
@@ -37,7 +45,7 @@ public final class Faults implements Scenario {
         int other = (id + 1 + random.nextInt(cluster.size() - 1)) % cluster.size();
         boolean isDeaf = random.nextBoolean();
         Duration time = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(sparesFiles ? 12 : 14)) {
             case 0, 1 -> {
                 cluster.crash(id);
                 run.loop().after(time.toNanos(), () -> cluster.start(id));
@@ -50,12 +58,12 @@ public final class Faults implements Scenario {
             case 8 -> cut(run, time, () -> cluster.lose(random.nextInt(MOST_LOST_PERCENT)));
             case 9 -> cluster.shiftClock(id, Duration.ofHours(random.nextInt(2 * MOST_HOURS) - MOST_HOURS));
             case 10 -> cluster.snapshot(id);
-            case 11 -> restartWithFault(run, id, FAULTS.get(random.nextInt(FAULTS.size())), time);
-            case 12 ->
+            case 11 ->
                 cut(run, time, () -> {
                     cluster.misdirect(id, other);
                     cluster.misdirect(other, id);
                 });
+            case 12 -> restartWithFault(run, id, FAULTS.get(random.nextInt(FAULTS.size())), time);
             default -> {
                 if (random.nextBoolean()) {
                     loseQuorum(run, random, id, other, time);

@@ -19,5 +19,9 @@ public final class Scenarios {
             new Part(1, Tokens::new),
             new Part(1, Levels::new));
 
+    /** For clusters whose members change. */
+    public static final List<Part> MEMBERS =
+            List.of(new Part(12, Records::new), new Part(1, Faults::sparingFiles), new Part(1, Volumes::new));
+
     private Scenarios() {}
 }

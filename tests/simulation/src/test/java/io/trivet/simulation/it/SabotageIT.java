@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.torture.cluster.Tool;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -41,13 +43,29 @@ class SabotageIT {
             votes-too-early;        a committed entry was lost
             """)
     void when_theServicesAreSabotaged_then_theCheckForItFindsIt(String sabotage, String violation) {
+        assertFound(sabotage, violation);
+    }
+
+    @ParameterizedTest
+    @Execution(ExecutionMode.CONCURRENT)
+    @CsvSource(delimiter = ';', textBlock = """
+                    admitted-early; a newcomer is admitted while its address has a vote
+                    no-fence;       two instances vote as
+                    removed-voter;  two instances vote as
+                    """)
+    void when_aRejoinIsSabotaged_then_theCheckForItFindsIt(String sabotage, String violation) {
+        assertFound(sabotage, violation, "--members");
+    }
+
+    private static void assertFound(String sabotage, String violation, String... options) {
         Pattern wanted = Pattern.compile(violation);
         StringBuilder found = new StringBuilder();
         long from = 1;
         // The simulation stops at the first run that fails, where another check may have been quicker.
         for (int i = 0; i < FAILING_RUNS && !wanted.matcher(found).find(); i++) {
-            Tool simulation = Tool.project(
-                    LIMIT, "tests/torture/sabotage", "--simulate", sabotage, "--from", Long.toString(from));
+            List<String> arguments = new ArrayList<>(List.of("--simulate", sabotage, "--from", Long.toString(from)));
+            arguments.addAll(List.of(options));
+            Tool simulation = Tool.project(LIMIT, "tests/torture/sabotage", arguments.toArray(String[]::new));
             Matcher failed = FAILED_SEED.matcher(simulation.output());
             assertTrue(simulation.exitCode() == VIOLATION && failed.find(), simulation::toString);
             from = Long.parseLong(failed.group(1)) + 1;

@@ -30,6 +30,8 @@ class SimulationTest {
     /** Other ones for each commit. */
     private static final int MORE_SEEDS = 100;
 
+    private static final int MEMBER_SEEDS = 30;
+
     private final Simulation simulation = new Simulation(Scenarios.ALL);
 
     @AfterEach
@@ -56,6 +58,23 @@ class SimulationTest {
                     simulation.run(seed, simulation.steps(seed), Trace.NONE),
                     "bin/simulate --seed " + seed + " plays it again");
         }
+    }
+
+    @Test
+    @Tag("gate")
+    void when_volumesAreLostAndTheClusterScales_then_everyCheckHolds() {
+        Set<String> expected = new HashSet<>(Set.of("lets n", "joins as", "moves its data aside"));
+        long first = Seed.ofCommit("SimulationTest").value();
+        try (Simulation members = new Simulation(Scenarios.MEMBERS, true)) {
+            for (long seed = first; seed < first + Rounds.count(MEMBER_SEEDS); seed++) {
+                assertEquals(
+                        List.of(),
+                        members.run(
+                                seed, members.steps(seed), (nanos, who, what) -> expected.removeIf(what::startsWith)),
+                        "bin/simulate --members --seed " + seed + " plays it again");
+            }
+        }
+        assertEquals(Set.of(), expected);
     }
 
     /** Or the faults of files would prove nothing. */

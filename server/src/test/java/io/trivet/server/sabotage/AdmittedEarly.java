@@ -1,0 +1,13 @@
+package io.trivet.server.sabotage;
+
+import net.bytebuddy.asm.Advice;
+
+/** The leader accepts a newcomer while the earlier instance at its address still has its vote. */
+final class AdmittedEarly {
+    private AdmittedEarly() {}
+
+    @Advice.OnMethodExit
+    static void never(@Advice.Return(readOnly = false) boolean countsOn) {
+        countsOn = false;
+    }
+}

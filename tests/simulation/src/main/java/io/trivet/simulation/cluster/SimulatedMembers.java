@@ -1,0 +1,179 @@
+package io.trivet.simulation.cluster;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.FailureException;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.identity.IdentityCheck;
+import io.trivet.server.raft.membership.LeaderDrain;
+import io.trivet.server.raft.membership.MemberChanges;
+import io.trivet.server.raft.membership.MemberSource;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.membership.VoterReconciler;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.rejoin.Rejoins;
+import io.trivet.simulation.engine.SimulatedScheduler;
+import io.trivet.simulation.raft.Configuration;
+import io.trivet.simulation.raft.Guards;
+import io.trivet.simulation.raft.RaftEntry;
+import io.trivet.simulation.raft.RaftMember;
+import io.trivet.simulation.raft.SimulatedLog;
+import io.trivet.simulation.raft.SimulatedVoters;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.ProposalCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** The real code with which one process changes the members, and tells their instances apart. */
+public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers {
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    private final Machine machine;
+    private final RaftMember member;
+    private final Store store;
+    private final NodeIdentity identity;
+    private final Members members;
+    private final IdentityCheck identities;
+    private final MemberChanges changes;
+    private final Rejoins rejoins;
+
+    SimulatedMembers(Machine machine, RaftMember member, SimulatedLog log, Store store) {
+        NodeConfig config = machine.config();
+        SimulatedScheduler scheduler = log.scheduler();
+        this.machine = machine;
+        this.member = member;
+        this.store = store;
+        identity = machine.identity();
+        members = new Members(store, Objects.requireNonNull(identity.formation()), identity.instance(), config);
+        identities = new IdentityCheck(config, machine::identity);
+        identities.admitted(members::counted);
+        TimerThread thread = scheduler.timer("raft-members");
+        VoterReconciler voters = new VoterReconciler(
+                scheduler,
+                new SimulatedVoters(scheduler, member),
+                this,
+                log.leadership(),
+                new LeaderDrain(scheduler),
+                log.proposer(),
+                thread);
+        changes = new MemberChanges(members, log.level(), log.leadership(), voters, this, log.proposer(), thread);
+        rejoins = new Rejoins(scheduler, config, members, log.leadership(), log.level(), changes, this, id -> {
+            machine.trace("lets " + id + " rejoin");
+            return true;
+        });
+        thread.every(INTERVAL, voters);
+    }
+
+    public MemberChanges changes() {
+        return changes;
+    }
+
+    Rejoins rejoins() {
+        return rejoins;
+    }
+
+    /** It claims a quorum whenever it knows a leader, which is more often than a real node does. */
+    Introduction introduction() {
+        return new Introduction(identity, current(), store.level(), member.leader() != null, members.appliedTerm());
+    }
+
+    // The other members
+
+    @Override
+    public Membership current() {
+        return members.current();
+    }
+
+    @Override
+    public MemberStatus statusOf(Member listed) {
+        Machine other = machine.at(Members.raft(listed));
+        long applied = other.member().applied();
+        return other.member().runs() && machine.reaches(other) && connectsTo(other.member())
+                ? new MemberStatus(Role.FOLLOWER, 0, null, applied, applied, 0, "", store.level(), store.level(), "")
+                : MemberStatus.UNREACHABLE;
+    }
+
+    @Override
+    public CompletableFuture<ClusterStatus> ask() {
+        List<ClusterStatus.MemberView> views = current().members().stream()
+                .map(listed -> new ClusterStatus.MemberView(
+                        machine.at(Members.raft(listed)).config().self(), listed.observer(), statusOf(listed), 0))
+                .toList();
+        return CompletableFuture.completedFuture(new ClusterStatus(null, 0, 0, store.level(), views));
+    }
+
+    @Override
+    public CompletableFuture<NodeIdentity> identify(Address at, Deadline deadline) {
+        return deadline.bound(machine.ask(at, Machine::identity), () -> FailureException.late("it is silent"));
+    }
+
+    // The guards of Raft
+
+    @Override
+    public NodeIdentity identity() {
+        return identity;
+    }
+
+    @Override
+    public Configuration first() {
+        return Configuration.of(members.firstVoters(), List.of());
+    }
+
+    @Override
+    public boolean connectsTo(RaftMember other) {
+        return members.counted().removed().isEmpty()
+                || !identities.isReplaced(
+                        identities.greeting(other.address()),
+                        machine.at(other.address()).greets());
+    }
+
+    @Override
+    public void stands() {
+        List<Membership> logged = logged();
+        members.standsWith(logged.get(Math.min(1, logged.size() - 1)));
+    }
+
+    @Override
+    public void counts(RaftMember voter, String instance) {
+        Member listed = logged().get(0).member("n" + voter.id());
+        if (listed != null && !listed.instance().isEmpty() && !listed.instance().equals(instance)) {
+            throw new IllegalStateException(
+                    "two instances vote as " + listed.id() + ": " + instance + " in place of " + listed.instance());
+        }
+    }
+
+    /** The lists of members in the log, from the last one back to that of the store. */
+    private List<Membership> logged() {
+        List<Membership> logged = new ArrayList<>(List.of(current()));
+        for (RaftEntry entry : Objects.requireNonNull(member.files().entries())) {
+            if (entry.index() > store.appliedIndex()
+                    && entry.configuration() == null
+                    && ProposalCodec.decode(ByteBuffer.wrap(entry.data()))
+                                    .writes()
+                                    .get(0)
+                                    .command()
+                            instanceof Command.ChangeMembers change
+                    && change.membership().index() == logged.get(0).index()) {
+                logged.add(
+                        0,
+                        new Membership(
+                                entry.index(),
+                                change.membership().members(),
+                                change.membership().removed()));
+            }
+        }
+        return logged;
+    }
+}

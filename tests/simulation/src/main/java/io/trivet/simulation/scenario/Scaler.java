@@ -1,0 +1,41 @@
+package io.trivet.simulation.scenario;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.simulation.cluster.Cluster;
+import io.trivet.simulation.cluster.SimulatedMembers;
+import io.trivet.statemachine.command.Member;
+import java.time.Duration;
+import java.util.Objects;
+
+/** Moves a cluster towards some voters, with the steps of {@code trivet member sync}. */
+final class Scaler {
+    private Scaler() {}
+
+    /** Asks the leader for the next step of one member. A refusal is left to a later call. */
+    static void step(Cluster cluster, int leader, int id, boolean isWanted) {
+        SimulatedMembers members =
+                Objects.requireNonNull(cluster.machine(leader).members());
+        NodeConfig.Member configured = cluster.machine(id).config().self();
+        Member listed = members.current().member(configured.id());
+        Deadline deadline =
+                Deadline.after(Duration.ofSeconds(2), cluster.running(leader).scheduler());
+        if (listed == null) {
+            if (isWanted) {
+                members.changes()
+                        .add(
+                                new Member(
+                                        configured.id(),
+                                        "",
+                                        configured.raft().toString(),
+                                        configured.http().toString(),
+                                        true),
+                                deadline);
+            }
+        } else if (!isWanted && listed.observer()) {
+            members.changes().remove(listed.id(), deadline);
+        } else if (!isWanted || (listed.observer() && !listed.instance().isEmpty())) {
+            members.changes().observe(listed.id(), !isWanted, deadline);
+        }
+    }
+}
