@@ -142,7 +142,8 @@ final class TortureRun {
 
     private FaultChoice choice() {
         FaultChoice named = FaultChoice.named(options.faults);
-        return options.holdLevel ? named.atAHeldLevel() : named;
+        FaultChoice possible = options.upgrades() ? named.afterAnUpgrade() : named;
+        return options.holdLevel ? possible.atAHeldLevel() : possible;
     }
 
     /** With few values, so that some nodes are equal. */

@@ -82,6 +82,21 @@ class TortureIT {
         tortureWithEverything("--upgrade-from", Release.last().build().folder().toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--tokens", "--tls"})
+    @Tag("release:torture")
+    void when_disksAreEmptied_then_theirNodesRejoin_andEveryCheckHolds(String option) throws Exception {
+        torture(
+                Seed.ofCommit("TortureIT"),
+                "--seconds",
+                "40",
+                "--clients",
+                "4",
+                "--faults",
+                "empty-disk,kill,pause",
+                option);
+    }
+
     /** With the last release of a lower level. Data is stored in its format, until the level rises under load. */
     @Test
     @Tag("release:upgrades")

@@ -5,6 +5,7 @@ import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
 import io.trivet.torture.fault.disk.DamagedLeader;
 import io.trivet.torture.fault.disk.DiskFull;
+import io.trivet.torture.fault.disk.EmptyDisk;
 import io.trivet.torture.fault.disk.FileDamage;
 import io.trivet.torture.fault.disk.Forgetting;
 import io.trivet.torture.fault.disk.OlderCopy;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The requested faults.
@@ -57,6 +59,7 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             SwitchFault.DISK_HANG,
             SwitchFault.HANDOVER,
             Replace.FAULT,
+            EmptyDisk.FAULT,
             FileDamage.BIT_FLIP,
             FileDamage.BAD_DISK,
             TwoDamaged.FAULT,
@@ -96,11 +99,20 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
 
     /** The same without the faults whose repair is confirmed by a check, which a held level may not have. */
     public FaultChoice atAHeldLevel() {
+        return without(fault -> fault.takesData() && !fault.equals(MemberChange.FAULT), "the level is held");
+    }
+
+    /** The same for a cluster whose configuration an earlier release must accept. */
+    public FaultChoice afterAnUpgrade() {
+        return without(EmptyDisk.FAULT::equals, "the earlier release lacks cluster.rejoin");
+    }
+
+    private FaultChoice without(Predicate<Fault> isImpossible, String reason) {
         List<Fault> kept = new ArrayList<>();
         Map<String, String> dropped = new LinkedHashMap<>(notRun);
         for (Fault fault : possible) {
-            if (fault.takesData() && !fault.equals(MemberChange.FAULT)) {
-                dropped.put(fault.name(), "the level is held");
+            if (isImpossible.test(fault)) {
+                dropped.put(fault.name(), reason);
             } else {
                 kept.add(fault);
             }
