@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         description = "Lists and changes the members of a running cluster.",
         subcommands = SyncCommand.class)
 final class MemberCommand extends CommandGroup {
-    private static final String ROW = "%-16s %-12s %-22s %-22s %8s %9s%s%n";
+
     private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
@@ -51,10 +51,13 @@ final class MemberCommand extends CommandGroup {
         try (TrivetClient client = endpoints.connect()) {
             members = client.status().members();
         }
-        printf(ROW, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
+        String row = StatusCommand.column(members, Member::id, 16) + "%-12s "
+                + StatusCommand.column(members, Member::raft, 22) + StatusCommand.column(members, Member::http, 22)
+                + "%8s %9s%s%n";
+        printf(row, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
         for (Member member : members) {
             printf(
-                    ROW,
+                    row,
                     member.id(),
                     member.role(),
                     member.raft(),

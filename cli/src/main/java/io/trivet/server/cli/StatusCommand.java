@@ -23,12 +23,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 
 /** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
 @Command(name = "status", description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.")
 final class StatusCommand extends ClusterCommand {
-    private static final String ROW = "%-12s %-12s %-22s %-22s %10s %10s %8s %6s  %-18s %9s%s%n";
 
     private static final int SHOWN = 5;
 
@@ -60,8 +60,10 @@ final class StatusCommand extends ClusterCommand {
                 level(status.level(), true),
                 status.node());
         boolean showsPriority = prioritiesDiffer(status);
+        String row = column(status.members(), Member::id, 12) + "%-12s " + column(status.members(), Member::http, 22)
+                + column(status.members(), Member::raft, 22) + "%10s %10s %8s %6s  %-18s %9s%s%n";
         printf(
-                ROW,
+                row,
                 "NODE",
                 "ROLE",
                 "HTTP",
@@ -75,7 +77,7 @@ final class StatusCommand extends ClusterCommand {
                 showsPriority ? "  PRIORITY" : "");
         for (Member member : status.members()) {
             printf(
-                    ROW,
+                    row,
                     member.id(),
                     member.role(),
                     member.http(),
@@ -195,5 +197,10 @@ final class StatusCommand extends ClusterCommand {
             return own ? String.valueOf(Level.OLDEST) : "-";
         }
         return String.valueOf(level);
+    }
+
+    /** The format of a column in which a text of each member fits. */
+    static String column(List<Member> members, Function<Member, String> text, int minWidth) {
+        return "%-" + members.stream().map(text).mapToInt(String::length).reduce(minWidth, Math::max) + "s ";
     }
 }
