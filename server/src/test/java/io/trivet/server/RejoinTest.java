@@ -147,14 +147,14 @@ class RejoinTest extends ChangingCluster {
 
         try (Stream<Path> files = Files.list(folder.resolve("n2"))) {
             assertEquals(
-                    2,
+                    1,
                     files.filter(aside -> Files.exists(aside.resolve("raft/log")))
                             .count());
         }
     }
 
-    @Test
-    void when_aVoterHasSleptThroughARejoin_then_itFindsNoQuorumWithTheNewcomer() throws Exception {
+    /** Leaves all nodes stopped. n3 still counts the address of n2, whose new instance has no more of the log than n3. */
+    private void sleepThroughRejoin() throws Exception {
         startAll(THREE);
         await(() -> put("n1", "first", "raises the level").status() < 300);
         stop("n3");
@@ -168,7 +168,33 @@ class RejoinTest extends ChangingCluster {
         TestNode.deleteTree(lost("n2"));
         TestNode.copyAsCrashed(folder.resolve("n3"), lost("n2"));
         keepBeginningOfLog("n2");
+    }
 
+    @Test
+    void when_aVoterHasLostItsLog_then_aSleeperAndANewcomerDoNotVouchForIt() throws Exception {
+        sleepThroughRejoin();
+        Disk.deleteTree(folder.resolve("n1/raft"));
+        Disk.deleteTree(folder.resolve("n1/store"));
+        start("n2", THREE);
+        start("n3", THREE);
+        nodes.values().forEach(started -> started.node().join());
+        start("n1", THREE);
+        awaitReason("n1", "for the voters at [" + address("n2").raft() + "]");
+    }
+
+    @Test
+    void when_onlyASleeperAndANewcomerAreLeft_then_theyAreNoQuorumThatPreventsATakeover() throws Exception {
+        sleepThroughRejoin();
+        start("n2", THREE);
+        start("n3", THREE);
+        nodes.values().forEach(started -> started.node().join());
+        await(() -> post("n2", "/v1/cluster/takeover", "{\"lost\":[\"n1\"]}"), response -> response.status() == 200);
+        write("n2");
+    }
+
+    @Test
+    void when_aVoterHasSleptThroughARejoin_then_itFindsNoQuorumWithTheNewcomer() throws Exception {
+        sleepThroughRejoin();
         start("n2", THREE);
         start("n3", THREE);
         assertNoLeader("n3");

@@ -41,6 +41,7 @@ public final class DataFiles {
     static final String IDENTITY = "node.json";
     static final String ASIDE = "aside-";
 
+    private static final String REMOVED = ASIDE + "removed-";
     private static final String SNAPSHOT = "snapshot_"; // JRaft's choice, as are temp and raft_meta
     private static final String COPIED = "copied-";
 
@@ -112,7 +113,13 @@ public final class DataFiles {
     }
 
     static Path removed(Path root, String instance) {
-        return root.resolve(ASIDE + "removed-" + instance);
+        return root.resolve(REMOVED + instance);
+    }
+
+    static List<Path> allRemoved(Path root) throws IOException {
+        return Disk.list(root).stream()
+                .filter(path -> path.getFileName().toString().matches(REMOVED + "[0-9a-f]{32}"))
+                .toList();
     }
 
     static Path partialAside(Path root) {

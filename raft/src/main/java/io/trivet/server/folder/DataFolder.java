@@ -303,13 +303,19 @@ public final class DataFolder implements AutoCloseable {
 
     /**
      * Moves the data of a removed instance aside, and makes this the directory of a new one. Until all is moved, {@code node.json} says that
-     * the node was removed. So it does not run after a crash, and this can be repeated.
+     * the node was removed. So it does not run after a crash, and this can be repeated. The data of earlier instances is deleted, or
+     * scaling down and up would fill the disk.
      *
      * @return a data directory inside this one, with the old data
      */
     public synchronized Path renew() throws IOException {
         update(identity.with(State.REMOVED, identity.origin()));
         Path aside = DataFiles.removed(root, identity.instance());
+        for (Path earlier : DataFiles.allRemoved(root)) {
+            if (!earlier.equals(aside)) {
+                Disk.deleteTree(earlier);
+            }
+        }
         List<Path> data = new ArrayList<>(FolderContent.of(root));
         data.removeAll(DataFiles.identities(root));
         FolderContent.moveAll(data, aside, () -> {});

@@ -21,7 +21,7 @@ public record Fence(long index, long term) {
 
     /** Whether it may vote for a candidate with this last entry. */
     public boolean admitsCandidate(long lastIndex, long lastTerm) {
-        return lastTerm > term || (lastTerm == term && lastIndex >= index);
+        return lastTerm >= term && lastIndex >= index;
     }
 
     /** Whether it may be a candidate itself, with a log that ends at this index. */

@@ -49,7 +49,8 @@ public final class IdentityRules {
         if (identity.state() == State.REMOVED) {
             throw Reason.REMOVED_BEFORE.because(identity.nodeId() + " was removed from cluster " + identity.clusterId()
                     + "; to bring the node back, move the data directory " + root + " away, and run: "
-                    + Installation.command("member add"));
+                    + Installation.command("member add")
+                    + ". If it is still listed, use member replace; with cluster.rejoin, just start it");
         }
     }
 

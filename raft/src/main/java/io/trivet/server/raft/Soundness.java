@@ -84,7 +84,16 @@ final class Soundness {
         Repair last = repairs.isEmpty() ? null : repairs.get(repairs.size() - 1);
         context.status().tell(check::state, last);
         RepairMetrics.register(local.metrics(), scrubber, check, last);
-        admitted.peers().donate(Donor.of(context, storage, snapshots, store, marks), threads);
+        admitted.peers()
+                .donate(
+                        Donor.of(
+                                context,
+                                storage,
+                                snapshots,
+                                store,
+                                marks,
+                                local.folder().identity().fence()),
+                        threads);
         return check;
     }
 

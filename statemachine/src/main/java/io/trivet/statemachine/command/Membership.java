@@ -34,6 +34,14 @@ public record Membership(long index, List<Member> members, List<String> removed)
                 .orElse(null);
     }
 
+    /** Whether a member is listed with an instance, and that is not this one. */
+    public boolean hasOtherInstance(String id, String instance) {
+        Member listed = member(id);
+        return listed != null
+                && !listed.instance().isEmpty()
+                && !listed.instance().equals(instance);
+    }
+
     public boolean hasObservers() {
         return members.stream().anyMatch(Member::observer);
     }

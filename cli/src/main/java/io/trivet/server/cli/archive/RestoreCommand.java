@@ -46,7 +46,7 @@ final class RestoreCommand extends ReplayCommand {
     @Option(
             names = "--if-empty",
             description =
-                    "does nothing if the data directory has data; an interrupted restore has none, nor has a node that never joined a cluster")
+                    "does nothing if the data directory has data; an interrupted restore has none, nor has an empty node that never joined a cluster")
     private boolean ifEmpty;
 
     @SuppressWarnings("NullAway.Init") // prepare sets it

@@ -113,12 +113,19 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         Stream<Address> listed = introduction.membership().members().stream()
                 .filter(member -> !member.id().equals(self.nodeId()))
                 .map(Members::raft);
-        String doing = known.instance().isEmpty() ? "joins" : "has an empty data directory, and rejoins";
+        String doing =
+                known.instance().isEmpty() ? "joins the cluster of " + source.id() : rejoining(source, introduction);
         return new Step(
-                null,
-                Stream.concat(Stream.of(source.raft()), listed).distinct().toList(),
-                rejoins,
-                doing + " the cluster of " + source.id());
+                null, Stream.concat(Stream.of(source.raft()), listed).distinct().toList(), rejoins, doing);
+    }
+
+    /** A leader before 0.8.0 gives no reason for its refusal. */
+    private String rejoining(NodeConfig.Member source, Introduction introduction) {
+        String doing = "has an empty data directory, and rejoins the cluster of " + source.id();
+        return introduction.level() >= Level.EIGHTH_RELEASE
+                ? doing
+                : doing + " once all members run 0.8.0 without raft.hold_level (or run "
+                        + Installation.command("member replace " + config.nodeId()) + endpoint(source) + ")";
     }
 
     /**

@@ -50,13 +50,17 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
             return RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
         }
         Message answer = super.processRequest0(node, request, done);
-        if (!request.getPreVote() || !(answer instanceof RequestVoteResponse vote)) {
+        if (!(answer instanceof RequestVoteResponse vote)) {
             return answer;
         }
-        PreVote asked = new PreVote(
-                PeerIds.address(candidate),
-                request.getTerm(),
-                new EntryId(request.getLastLogIndex(), request.getLastLogTerm()));
+        EntryId last = new EntryId(request.getLastLogIndex(), request.getLastLogTerm());
+        if (!request.getPreVote()) {
+            // JRaft repeats a vote for the same address without a look at the log. A replaced instance may be asking.
+            return vote.toBuilder()
+                    .setGranted(vote.getGranted() && last.compareTo(rules.lastEntry()) >= 0)
+                    .build();
+        }
+        PreVote asked = new PreVote(PeerIds.address(candidate), request.getTerm(), last);
         boolean granted =
                 vote.getGranted() || (request.getTerm() >= vote.getTerm() && rules.leader() == null && hasAll(asked));
         return vote.toBuilder().setGranted(rules.grants(asked, granted)).build();

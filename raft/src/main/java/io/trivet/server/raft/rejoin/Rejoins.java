@@ -153,7 +153,7 @@ public final class Rejoins {
         } else if (level.current() < Level.EIGHTH_RELEASE) { // an older leader would not take the vote
             return peers.ask().thenAccept(status -> {
                 level.update(without(lost, status));
-                throw refusal(lost, "all other members must run 0.8.0 or newer, without raft.hold_level");
+                throw MemberRefusal.NODE_TOO_OLD.because("the cluster has level " + status.level());
             });
         }
         return changes.vacate(lost, () -> record(lost), deadline);

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Fence;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.node.EntryId;
@@ -42,9 +43,16 @@ public final class Donor {
 
     /** Of a node that takes part in Raft. */
     public static Donor of(
-            RaftContext context, RaftStorage storage, RaftSnapshots snapshots, Store store, MarkExchange marks) {
+            RaftContext context,
+            RaftStorage storage,
+            RaftSnapshots snapshots,
+            Store store,
+            MarkExchange marks,
+            Fence fence) {
         return new Donor(
-                instance -> report(context, storage, store, marks.of(instance)), storage.logFiles(), snapshots::offer);
+                instance -> report(context, storage, store, marks.of(instance), fence),
+                storage.logFiles(),
+                snapshots::offer);
     }
 
     /** Of a node that repairs itself. */
@@ -62,7 +70,7 @@ public final class Donor {
     }
 
     /** The term is read last, so it is no lower than that of any entry in the report. */
-    private static DonorReport report(RaftContext context, RaftStorage storage, Store store, Mark mark) {
+    private static DonorReport report(RaftContext context, RaftStorage storage, Store store, Mark mark, Fence fence) {
         MemberStatus own = context.status().get();
         RaftLog log = context.node().log();
         long applied = store.appliedIndex();
@@ -70,9 +78,10 @@ public final class Donor {
         EntryId last = log.last();
         boolean isInLog = appliedId.term() > 0 && applied <= last.index(); // not while it loads a snapshot
         List<Address> voters = context.node().voters().all();
+        State state = own.isSuspect() ? State.SUSPECT : State.SOUND;
         return new DonorReport(
                 context.self(),
-                own.isSuspect() ? State.SUSPECT : State.SOUND,
+                fence.isPassedAt(last.index()) ? state : State.IN_REPAIR,
                 storage.term(),
                 last,
                 isInLog ? appliedId : EntryId.NONE,

@@ -31,7 +31,7 @@ public record DonorReport(
 
     /** The names are sent to other members. */
     public enum State {
-        /** It repairs itself too. It only has entries to give; the rest of its report counts for nothing. */
+        /** It repairs itself too, or has not reached its fence. It only has entries to give; the rest of its report counts for nothing. */
         IN_REPAIR,
         /** It takes part in Raft, but has found damage, or differs from another replica. */
         SUSPECT,

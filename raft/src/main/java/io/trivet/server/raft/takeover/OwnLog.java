@@ -147,7 +147,11 @@ public final class OwnLog {
         }
         long now = Math.max(tail.clusterMillis(), clusterMillis.getAsLong());
         boolean hasEnded = token != null && tail.hasEnded(token, store.accounts(), now);
-        Voters voters = context.node().voters();
+        // A newcomer cannot be elected by the voters of its predecessor's time.
+        Voters voters = tail.membership()
+                        .hasOtherInstance(context.self(), context.members().instance())
+                ? new Voters(List.of(), List.of())
+                : context.node().voters();
         return new LogReport(
                 context.self(),
                 context.members().instance(),

@@ -118,6 +118,7 @@ final class TakeoverPlan {
         for (LogReport candidate : survey.reports()) {
             List<LogReport> supporters = survey.reports().stream()
                     .filter(voter -> voter.last().compareTo(candidate.last()) <= 0)
+                    .filter(voter -> !candidate.membership().hasOtherInstance(voter.id(), voter.instance()))
                     .toList();
             if (candidate.voters().contains(candidate.peer())
                     && isMajority(supporters, candidate.voters())

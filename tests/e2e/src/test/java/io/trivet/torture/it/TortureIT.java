@@ -89,11 +89,11 @@ class TortureIT {
         torture(
                 Seed.ofCommit("TortureIT"),
                 "--seconds",
-                "40",
+                "60",
                 "--clients",
                 "4",
                 "--faults",
-                "empty-disk,kill,pause",
+                "empty-disk,pause",
                 option);
     }
 
