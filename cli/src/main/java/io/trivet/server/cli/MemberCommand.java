@@ -17,6 +17,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +54,11 @@ final class MemberCommand extends CommandGroup {
         }
         String row = StatusCommand.column(members, Member::id, 16) + "%-12s "
                 + StatusCommand.column(members, Member::raft, 22) + StatusCommand.column(members, Member::http, 22)
-                + "%8s %9s%s%n";
-        printf(row, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", "");
+                + "%8s %9s%s";
+        print(String.format(Locale.ROOT, row, "MEMBER", "ROLE", "RAFT", "HTTP", "LAG", "BEHIND", ""));
         for (Member member : members) {
-            printf(
+            print(String.format(
+                    Locale.ROOT,
                     row,
                     member.id(),
                     member.role(),
@@ -64,7 +66,7 @@ final class MemberCommand extends CommandGroup {
                     member.http(),
                     StatusCommand.figure(member, member.lag()),
                     StatusCommand.behind(member),
-                    member.totalBytes() > 0 ? "  loading, " + loaded(member) : "");
+                    member.totalBytes() > 0 ? "  loading, " + loaded(member) : ""));
         }
     }
 

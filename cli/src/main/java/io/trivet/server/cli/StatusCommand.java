@@ -61,8 +61,9 @@ final class StatusCommand extends ClusterCommand {
                 status.node());
         boolean showsPriority = prioritiesDiffer(status);
         String row = column(status.members(), Member::id, 12) + "%-12s " + column(status.members(), Member::http, 22)
-                + column(status.members(), Member::raft, 22) + "%10s %10s %8s %6s  %-18s %9s%s%n";
-        printf(
+                + column(status.members(), Member::raft, 22) + "%10s %10s %8s %6s  %-18s %9s%s";
+        print(String.format(
+                Locale.ROOT,
                 row,
                 "NODE",
                 "ROLE",
@@ -74,9 +75,10 @@ final class StatusCommand extends ClusterCommand {
                 "LEVEL",
                 "VERSION",
                 "BEHIND",
-                showsPriority ? "  PRIORITY" : "");
+                showsPriority ? "  PRIORITY" : ""));
         for (Member member : status.members()) {
-            printf(
+            print(String.format(
+                    Locale.ROOT,
                     row,
                     member.id(),
                     member.role(),
@@ -88,7 +90,7 @@ final class StatusCommand extends ClusterCommand {
                     level(member.level(), member.http().equals(status.node().getAuthority())),
                     member.version().isEmpty() ? "-" : member.version(),
                     behind(member),
-                    showsPriority ? priority(member) : "");
+                    showsPriority ? priority(member) : ""));
         }
         for (Member member : status.members()) {
             if (!member.leadsBecause().isEmpty()) {

@@ -7,6 +7,7 @@ final class AdmittedEarly {
     private AdmittedEarly() {}
 
     @Advice.OnMethodExit
+    @SuppressWarnings("UnusedVariable") // Byte Buddy inlines the assignment
     static void never(@Advice.Return(readOnly = false) boolean countsOn) {
         countsOn = false;
     }

@@ -7,6 +7,7 @@ final class NoFence {
     private NoFence() {}
 
     @Advice.OnMethodEnter
+    @SuppressWarnings("UnusedVariable") // Byte Buddy inlines the assignment
     static void none(
             @Advice.Argument(value = 0, readOnly = false) long index,
             @Advice.Argument(value = 1, readOnly = false) long term) {

@@ -8,6 +8,7 @@ final class RemovedVoter {
     private RemovedVoter() {}
 
     @Advice.OnMethodEnter
+    @SuppressWarnings("UnusedVariable") // Byte Buddy inlines the assignment
     static void applied(@Advice.Argument(value = 0, readOnly = false) Membership inLog) {
         inLog = Membership.NONE;
     }

@@ -23,7 +23,7 @@ class LogTailTest {
             new Accounts(new TreeMap<>(Map.of("t", TOKEN)), Map.of(), new TreeMap<>(), false, 1);
 
     private static LogTail tail(long applied, Map<Long, Command> changes) {
-        return new LogTail(applied, List.of(), Membership.NONE, 0, 0, List.copyOf(changes.entrySet()));
+        return new LogTail(applied, List.of(), Membership.NONE, Membership.NONE, 0, 0, List.copyOf(changes.entrySet()));
     }
 
     @Test
