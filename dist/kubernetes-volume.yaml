@@ -1,5 +1,5 @@
-# A pod that mounts one volume of kubernetes.yaml at /var/lib/trivet, and runs no node. Replace CLAIM by the name of the volume's claim.
-# The manual's page "Run in a StatefulSet" uses it to fetch a backup, and to restore.
+# A pod that mounts one volume of the release "trivet" at /var/lib/trivet, and runs no node. Replace CLAIM by the volume's claim.
+# The manual's page "Run in Kubernetes" uses it to fetch a backup, and to restore.
 apiVersion: v1
 kind: Pod
 metadata:

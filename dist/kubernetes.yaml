@@ -1,35 +1,109 @@
-# Three nodes in a Kubernetes cluster: kubectl apply -f kubernetes.yaml. Clients use http://trivet:8080 in the same namespace.
-# Put the image where the cluster finds it. Nothing but these pods may reach port 7001: a NetworkPolicy keeps others away.
+# Generated from the Helm chart by dist/manifests. Three nodes, at http://trivet:8080 in the same namespace. Set the image's name, then:
+#
+#   kubectl apply -f kubernetes-backups.yaml -f kubernetes.yaml
+#   kubectl rollout status statefulset trivet
+#   kubectl create configmap trivet-formed --from-literal form=false
+#
+# The last command keeps empty volumes from forming a new cluster. To change the size, use the chart.
+# The archiver's pod waits until you create the Secret trivet-archive, with URL, RECIPIENT and the bucket's AWS_ variables.
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: trivet
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
+spec:
+  podSelector:
+    matchLabels: {app: trivet}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 8080}]
+    - ports: [{port: 7001}]
+      from:
+        - podSelector:
+            matchLabels: {app: trivet}
+    - ports: [{port: 8081}]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: trivet
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: trivet}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: trivet
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
 data:
   trivet.yaml: |
-    data_dir: /var/lib/trivet/data
     cluster_id: kubernetes
-    http: {listen: "0.0.0.0:8080"}
-    raft: {listen: "0.0.0.0:7001"}
+    data_dir: /var/lib/trivet/data
+    http:
+      listen: 0.0.0.0:8080
+      probe_listen: 0.0.0.0:8081
+    raft:
+      listen: 0.0.0.0:7001
     members:
       - {id: trivet-0, raft: "trivet-0.trivet-nodes:7001", http: "trivet-0.trivet-nodes:8080"}
       - {id: trivet-1, raft: "trivet-1.trivet-nodes:7001", http: "trivet-1.trivet-nodes:8080"}
       - {id: trivet-2, raft: "trivet-2.trivet-nodes:7001", http: "trivet-2.trivet-nodes:8080"}
+  started.sh: |
+    #!/bin/bash
+    # The startup probe. It waits until the node is ready, so that a normal start causes no warning. What it prints otherwise appears in
+    # "kubectl describe pod", which an httpGet probe's response would not.
+    readyz() { printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && timeout 5 cat <&3; } 3<> /dev/tcp/127.0.0.1/8081
+    while [ $SECONDS -lt 45 ]; do
+      response=$(readyz 2> /dev/null)
+      [[ $response != HTTP/1.?\ 200* ]] || exit 0
+      sleep 1
+    done
+    [ -n "$response" ] || exit 0 # a node that hangs is left to the liveness probe
+    echo "${response#*$'\r\n\r\n'}"
+    if grep -qs '"state" *: *"new"' /var/lib/trivet/data/node.json; then
+      name=${NODE%-*} kubectl="kubectl -n $NAMESPACE"
+      cat << END
+    In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
+    - A quorum runs, but this pod is no member: set replicas with helm upgrade, not kubectl scale.
+    - Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
+    - All are lost: restore a backup, or install again with the restore values. Only to start EMPTY, or if those values are set: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
+    END
+    fi
+    exit 1
 ---
 # For clients: any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: trivet
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
 spec:
+  type: ClusterIP
   selector: {app: trivet}
   ports:
-    - {name: http, port: 8080}
+    - {name: http, port: 8080, targetPort: 8080}
 ---
 # A name for each node. The nodes look for each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: trivet-nodes
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
+    app: trivet
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -37,35 +111,82 @@ spec:
   ports:
     - {name: http, port: 8080}
     - {name: raft, port: 7001}
+    - {name: probes, port: 8081}
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
+apiVersion: apps/v1
+kind: Deployment
 metadata:
-  name: trivet
+  name: trivet-archive
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
 spec:
-  maxUnavailable: 1
+  replicas: 1
   selector:
-    matchLabels: {app: trivet}
----
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: trivet
-spec:
-  podSelector:
-    matchLabels: {app: trivet}
-  policyTypes: [Ingress]
-  ingress:
-    - ports: [{port: 8080}]
-    - from:
-        - podSelector:
-            matchLabels: {app: trivet}
-      ports: [{port: 7001}]
+    matchLabels: {app: trivet-archive}
+  template:
+    metadata:
+      labels:
+        app: trivet-archive
+        app.kubernetes.io/instance: trivet
+        app.kubernetes.io/name: trivet
+      annotations:
+        checksum/config: 8a83c4d35d90ee0cc5f66f44bbc35a0fb4b160cc209825b8ec72309bbc98b204
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      volumes:
+        - name: config
+          configMap: {name: trivet, optional: false}
+        - name: tmp
+          emptyDir: {}
+      containers:
+        - name: archive
+          args:
+            - archive
+            - run
+            - "$(URL)"
+            - --recipient=$(RECIPIENT)
+            - --config=/etc/trivet/trivet.yaml
+          envFrom:
+            - secretRef: {name: "trivet-archive"}
+          image: "trivet:0.8.0"
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 200m
+              ephemeral-storage: 9Gi
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          env:
+            - {name: TMPDIR, value: /tmp}
+          volumeMounts:
+            - {name: config, mountPath: /etc/trivet}
+            - {name: tmp, mountPath: /tmp}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: trivet
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
 spec:
   serviceName: trivet-nodes
   replicas: 3
@@ -75,17 +196,92 @@ spec:
     matchLabels: {app: trivet}
   template:
     metadata:
-      labels: {app: trivet}
+      labels:
+        app: trivet
+        app.kubernetes.io/instance: trivet
+        app.kubernetes.io/name: trivet
+      annotations:
+        checksum/settings: 532a619a22623f0549e7baa64c9e40d219ad3532129529f930ae3c19d4fb4c1a
+        kubectl.kubernetes.io/default-container: trivet
     spec:
-      # The pause before a node is told to stop, and more than the ten seconds that it takes.
-      terminationGracePeriodSeconds: 35
+      automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      volumes:
+        - name: config
+          configMap: {name: trivet, optional: false}
+        - name: tmp
+          emptyDir: {}
+      containers:
+        - name: trivet
+          command: [sh, -c]
+          args:
+            - >-
+              exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE
+              --set cluster.rejoin=true --set cluster.form=${FORM:-true}
+          image: "trivet:0.8.0"
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          env:
+            - {name: TMPDIR, value: /tmp}
+            - name: NODE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: FORM
+              valueFrom:
+                configMapKeyRef: {name: trivet-formed, key: form, optional: true}
+          volumeMounts:
+            - {name: config, mountPath: /etc/trivet}
+            - {name: tmp, mountPath: /tmp}
+            - {name: data, mountPath: /var/lib/trivet}
+          ports:
+            - {name: http, containerPort: 8080}
+            - {name: raft, containerPort: 7001}
+            - {name: probes, containerPort: 8081}
+          # A restart would not help a node that waits for a quorum or copies the store.
+          startupProbe:
+            exec: {command: [bash, /etc/trivet/started.sh]}
+            periodSeconds: 2
+            timeoutSeconds: 90
+            failureThreshold: 1000000
+          readinessProbe:
+            httpGet: {path: /readyz, port: probes}
+            periodSeconds: 2
+            timeoutSeconds: 2
+          livenessProbe:
+            httpGet: {path: /livez, port: probes}
+            initialDelaySeconds: 300
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Services go on sending requests for a moment when a pod is to stop.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
+      # That pause, and more than the ten seconds that a node takes.
+      terminationGracePeriodSeconds: 35
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -94,109 +290,29 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {app: trivet}
-      containers:
-        - name: trivet
-          image: trivet:0.8.0
-          imagePullPolicy: IfNotPresent
-          args: [server, --config, /etc/trivet/trivet.yaml, --set, node_id=$(NODE)]
-          env:
-            - name: NODE
-              valueFrom:
-                fieldRef: {fieldPath: metadata.name}
-          ports:
-            - {name: http, containerPort: 8080}
-            - {name: raft, containerPort: 7001}
-          readinessProbe:
-            httpGet: {path: /readyz, port: http}
-            periodSeconds: 2
-          # A node listens before it replays its log, repairs itself or finds the others. This allows ten minutes for a busy machine.
-          startupProbe:
-            httpGet: {path: /livez, port: http}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 300
-          livenessProbe:
-            httpGet: {path: /livez, port: http}
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
-          # Services go on sending requests for a moment when a pod is to end.
-          lifecycle:
-            preStop:
-              exec: {command: [sleep, "5"]}
-          resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 1Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/trivet}
-            - {name: config, mountPath: /etc/trivet}
-            - {name: tmp, mountPath: /tmp}
-      volumes:
-        - name: config
-          configMap: {name: trivet}
-        - name: tmp
-          emptyDir: {}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: trivet}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
 ---
-# Continuous backup. Its pod waits until you create the Secret trivet-archive, with URL, RECIPIENT and the bucket's AWS_ variables.
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: trivet-archive
-spec:
-  replicas: 1
-  selector:
-    matchLabels: {app: trivet-archive}
-  template:
-    metadata:
-      labels: {app: trivet-archive}
-    spec:
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-      containers:
-        - name: archive
-          image: trivet:0.8.0
-          imagePullPolicy: IfNotPresent
-          args: [archive, run, $(URL), --recipient, $(RECIPIENT), --config, /etc/trivet/trivet.yaml, --tmp, /tmp]
-          envFrom:
-            - secretRef: {name: trivet-archive}
-          resources:
-            # Twice the store, which may take a third of a node's volume, and 2 GiB that stay free.
-            requests: {cpu: 200m, memory: 256Mi, ephemeral-storage: 9Gi}
-            limits: {memory: 384Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: config, mountPath: /etc/trivet}
-            - {name: tmp, mountPath: /tmp}
-      volumes:
-        - name: config
-          configMap: {name: trivet}
-        - name: tmp
-          emptyDir: {}
----
-# A backup every hour, the newest 24 of them.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: trivet-backup
+  labels:
+    app.kubernetes.io/name: trivet
+    app.kubernetes.io/instance: "trivet"
 spec:
   schedule: "17 * * * *"
   concurrencyPolicy: Forbid
@@ -208,46 +324,50 @@ spec:
       backoffLimit: 2
       template:
         metadata:
-          labels: {app: trivet-backup}
+          labels:
+            app: trivet-backup
+            app.kubernetes.io/instance: trivet
+            app.kubernetes.io/name: trivet
         spec:
-          restartPolicy: Never
+          automountServiceAccountToken: false
+          enableServiceLinks: false
           securityContext:
-            runAsNonRoot: true
-            runAsUser: 10001
-            runAsGroup: 10001
             fsGroup: 10001
             fsGroupChangePolicy: OnRootMismatch
-            seccompProfile: {type: RuntimeDefault}
-          containers:
-            - name: backup
-              image: trivet:0.8.0
-              imagePullPolicy: IfNotPresent
-              args: [snapshot, save, /backups, --keep, "24", --config, /etc/trivet/trivet.yaml]
-              resources:
-                requests: {cpu: 100m, memory: 256Mi}
-                limits: {memory: 512Mi}
-              securityContext:
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities: {drop: [ALL]}
-              volumeMounts:
-                - {name: backups, mountPath: /backups}
-                - {name: config, mountPath: /etc/trivet}
-                - {name: tmp, mountPath: /tmp}
+            runAsGroup: 10001
+            runAsNonRoot: true
+            runAsUser: 10001
+            seccompProfile:
+              type: RuntimeDefault
           volumes:
-            - name: backups
-              persistentVolumeClaim: {claimName: trivet-backups}
             - name: config
-              configMap: {name: trivet}
+              configMap: {name: trivet, optional: false}
             - name: tmp
               emptyDir: {}
----
-# Room for the backups that are kept, and two more. A store may take a third of a node's volume.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: trivet-backups
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests: {storage: 90Gi}
+            - name: backups
+              persistentVolumeClaim: {claimName: trivet-backups}
+          restartPolicy: Never
+          containers:
+            - name: backup
+              image: "trivet:0.8.0"
+              imagePullPolicy: IfNotPresent
+              terminationMessagePolicy: FallbackToLogsOnError
+              resources:
+                limits:
+                  memory: 512Mi
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              env:
+                - {name: TMPDIR, value: /tmp}
+              volumeMounts:
+                - {name: config, mountPath: /etc/trivet}
+                - {name: tmp, mountPath: /tmp}
+                - {name: backups, mountPath: /backups}
+              args: [snapshot, save, /backups, --keep, "24", --config, /etc/trivet/trivet.yaml]

@@ -2,6 +2,7 @@ package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -51,6 +52,7 @@ class DeploymentFilesTest {
     @Test
     void when_kubernetesStartsAnyPod_then_itHasThisRelease_andItsVolumeAsItWas() throws IOException {
         String version = Files.readString(DIST.resolve("pom.xml")).replaceFirst("(?s).*?<version>(.*?)<.*", "$1");
+        assertEquals(version, at(first(resources("helm/trivet/Chart.yaml")), "version"));
         List<Object> resources = resources("kubernetes.yaml");
         for (Object pod : List.of(
                 at(ofKind(resources, "StatefulSet"), "spec", "template", "spec"),
@@ -65,7 +67,16 @@ class DeploymentFilesTest {
     @Test
     void when_aPodStartsSlowly_then_itIsNotRestartedForItsMissingQuorum() throws IOException {
         Object pod = at(ofKind(resources("kubernetes.yaml"), "StatefulSet"), "spec", "template", "spec");
-        assertEquals("/livez", at(first(at(pod, "containers")), "startupProbe", "httpGet", "path"));
+        Object node = first(at(pod, "containers"));
+        assertTrue((int) at(node, "startupProbe", "failureThreshold") >= 1_000_000);
+        assertEquals("/livez", at(node, "livenessProbe", "httpGet", "path"));
+    }
+
+    @Test
+    void when_theManifestIsDeleted_then_noClaimGoesWithIt() throws IOException {
+        for (Object resource : resources("kubernetes.yaml")) {
+            assertNotEquals("PersistentVolumeClaim", at(resource, "kind"));
+        }
     }
 
     @Test
@@ -77,7 +88,7 @@ class DeploymentFilesTest {
         List<?> arguments = (List<?>) at(first(at(job, "template", "spec", "containers")), "args");
         int kept = Integer.parseInt((String) arguments.get(arguments.indexOf("--keep") + 1));
         double store = gibibytes(first(at(ofKind(resources, "StatefulSet"), "spec", "volumeClaimTemplates"))) / 3;
-        assertTrue(gibibytes(ofKind(resources, "PersistentVolumeClaim")) >= (kept + 2) * store);
+        assertTrue(gibibytes(first(resources("kubernetes-backups.yaml"))) >= (kept + 2) * store);
     }
 
     @Test

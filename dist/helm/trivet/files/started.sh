@@ -1,0 +1,23 @@
+#!/bin/bash
+# The startup probe. It waits until the node is ready, so that a normal start causes no warning. What it prints otherwise appears in
+# "kubectl describe pod", which an httpGet probe's response would not.
+readyz() { printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && timeout 5 cat <&3; } 3<> /dev/tcp/127.0.0.1/8081
+
+while [ $SECONDS -lt 45 ]; do
+  response=$(readyz 2> /dev/null)
+  [[ $response != HTTP/1.?\ 200* ]] || exit 0
+  sleep 1
+done
+[ -n "$response" ] || exit 0 # a node that hangs is left to the liveness probe
+
+echo "${response#*$'\r\n\r\n'}"
+if grep -qs '"state" *: *"new"' /var/lib/trivet/data/node.json; then
+  name=${NODE%-*} kubectl="kubectl -n $NAMESPACE"
+  cat << END
+In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
+- A quorum runs, but this pod is no member: set replicas with helm upgrade, not kubectl scale.
+- Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
+- All are lost: restore a backup, or install again with the restore values. Only to start EMPTY, or if those values are set: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
+END
+fi
+exit 1

@@ -1,0 +1,48 @@
+{{/* The nodes' configuration without the members. Only a change of this restarts them. */}}
+{{- define "trivet.settings" -}}
+{{ mergeOverwrite (include "trivet.defaults" . | fromYaml) .Values.config | toYaml }}
+{{- end }}
+
+{{- define "trivet.defaults" -}}
+{{- $id := print (include "trivet.name" .) "." .Release.Namespace }}
+{{- if gt (len $id) 64 }}{{ $id = print (trunc 55 $id) "-" (sha256sum $id | trunc 8) }}{{ end -}}
+cluster_id: {{ .Values.clusterId | default $id | quote }}
+data_dir: /var/lib/trivet/data
+http:
+  listen: 0.0.0.0:8080
+  probe_listen: 0.0.0.0:8081
+  {{- if include "trivet.tlsSecret" . }}
+  tls:
+    certificate: /run/trivet/tls/tls.crt
+    key: /run/trivet/tls/tls.key
+    optional: {{ .Values.tls.optional }}
+    {{- if .Values.tls.clientSecret }}
+    client_ca: /run/trivet/client/ca.crt
+    {{- end }}
+  {{- end }}
+raft:
+  listen: 0.0.0.0:7001
+  {{- if include "trivet.tlsSecret" . }}
+  tls:
+    certificate: /run/trivet/tls/tls.crt
+    key: /run/trivet/tls/tls.key
+    ca: /run/trivet/tls/ca.crt
+    allowed_names: [{{ include "trivet.domain" . }}]
+    optional: {{ .Values.tls.optional }}
+  {{- end }}
+{{- if .Values.auth.existingSecret }}
+auth:
+  root_token_file: /run/trivet/auth/token
+{{- end }}
+{{- end }}
+
+{{/* A Raft address is stored on the volumes, and must never change. Clients in other namespaces discover the HTTP addresses. */}}
+{{- define "trivet.config" -}}
+{{- $name := include "trivet.name" . -}}
+{{ include "trivet.settings" . }}
+members:
+  {{- range until (int .Values.replicas) }}
+  {{- $pod := printf "%s-%d" $name . }}
+  - {id: {{ $pod }}, raft: "{{ $pod }}.{{ $name }}-nodes:7001", http: "{{ $pod }}.{{ include "trivet.domain" $ }}:8080"}
+  {{- end }}
+{{- end }}
