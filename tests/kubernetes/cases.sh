@@ -1,0 +1,244 @@
+# shellcheck shell=bash disable=SC2034,SC2154  # the variables of run, and those for the page's commands
+# Each case has a namespace of its own, with the restricted pod policy.
+
+cases=(templates install scale secure volumes backup archive adopt migrate argo)
+
+# documents CONDITION: those of the input for which awk finds it true.
+documents() { awk -v RS='---\n' -v ORS='---\n' "$1"; }
+
+case_templates() {
+  render --values "$here/everything.yaml" > all.yaml
+  render --values "$here/everything.yaml" --is-upgrade | cmp - all.yaml
+  documents '!/apiVersion: (cert-manager|monitoring)/' < all.yaml | kubectl create --dry-run=server --warnings-as-errors -f -
+  documents '/kind: PrometheusRule/' < all.yaml | sed '1,/^spec:/d; /^---/d' > rules.yaml
+  prints "SUCCESS: $(grep -c 'alert:' "$root/conf/alerts.yaml") rules" promtool check rules rules.yaml
+  not grep -P "\b(trivet_\w++|up(?=\{))(?!\{namespace=\"$namespace\")" rules.yaml
+  prints replicaCount not render --set replicaCount=3
+  prints replicas not render --set replicas=10
+  prints restore.revision not render --set restore.identitySecret=key
+  prints archive.url not render --set archive.enabled=true
+}
+
+case_install() {
+  local pods
+  page Install
+  voters 3
+  no_restarts
+  same warnings "" "$(kubectl get event --field-selector type=Warning -o jsonpath='{.items[*].message}')"
+  eventually prints '(\.svc:8080 is healthy.*){3}' client endpoint health --cluster
+  start_writer
+
+  pods=$(pod_ids)
+  upgrade
+  same "pods after an upgrade without a change" "$pods" "$(pod_ids)"
+  evict trivet-0
+  prints 'disruption budget' not evict trivet-1
+  eventually ready 3
+  stop_writer
+
+  upgrade --set replicas=0
+  kubectl wait pod -l app=trivet --for delete --timeout 2m
+  upgrade --set replicas=3
+  helm uninstall trivet --wait --cascade foreground
+  same "claims that are kept" 4 "$(kubectl get pvc | grep -c Bound)"
+  kubectl get configmap trivet-formed
+  install_chart
+  no_write_lost
+}
+
+evict() {
+  kubectl create --raw "/api/v1/namespaces/$namespace/pods/$1/eviction" -f - \
+    <<< "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}"
+}
+
+case_scale() {
+  local first
+  install_chart
+  first=$(pod_ids | cut -d ' ' -f 1)
+  start_writer
+  page Scale
+  voters 5
+  upgrade --set replicas=1
+  voters 1
+
+  # Interrupted between the hooks, as no pod can be created. The old volumes are still there.
+  kubectl create quota none --hard limits.memory=1500Mi
+  eventually prints Gi kubectl get quota none -o jsonpath='{.status.used}'
+  not upgrade --set replicas=3 --timeout 20s
+  prints '(observer.*){2}' kubectl exec trivet-0 -- trivet member list
+  kubectl delete quota none
+  upgrade --set replicas=3
+  voters 3
+
+  say "roll back to 5, and to 3"
+  helm rollback trivet 2 --wait
+  voters 5
+  helm rollback trivet 1 --wait
+  voters 3
+  stop_writer
+  no_restarts
+  same "the first pod" "$first" "$(pod_ids | cut -d ' ' -f 1)"
+}
+
+# With mutual TLS, a root token and an arbitrary user. The certificate has the names that cert-manager would be asked for.
+case_secure() {
+  local names member pods
+  names=$(render --set tls.certManager.issuerRef.name=ca --show-only templates/certificate.yaml | sed -n 's/"//g; s/^    - /DNS:/p' | paste -sd,)
+  member=("subjectAltName=$names" 'extendedKeyUsage=serverAuth,clientAuth')
+  issue member "${member[@]}"
+  issue client extendedKeyUsage=clientAuth
+  secret root --from-literal token=the-first-root-token-of-this-test
+  give ca.crt client.{crt,key}
+  install_chart --set tls.existingSecret=member,tls.clientSecret=client,auth.existingSecret=root \
+    --set=podSecurityContext.{runAsUser,runAsGroup,fsGroup}=1000680000
+  helm test trivet
+  scheme=https credentials=(--cacert /tmp/ca.crt --cert /tmp/client.crt --key /tmp/client.key)
+  prints 'user name is empty' not client get key
+  credentials+=(--user root:the-first-root-token-of-this-test)
+  start_writer
+  back_up
+
+  pods=$(pod_ids)
+  upgrade --set config.limits.max_value=2MiB,replicas=4
+  not prints "${pods// /|}" pod_ids 2> /dev/null
+  lose trivet-1
+  eventually voters 4
+  stop_writer
+
+  say "a new certificate and token"
+  issue member "${member[@]}"
+  secret root --from-literal token=the-second-root-token-of-this-test
+  kubectl annotate pod -l app=trivet renewed=yes # or the kubelet takes a minute
+  credentials+=(--user root:the-second-root-token-of-this-test)
+  eventually prints 'raft.tls has new files' kubectl logs trivet-0
+  no_write_lost
+  no_restarts
+}
+
+case_volumes() {
+  install_chart
+  start_writer
+  page 'One volume is lost'
+  eventually voters 3
+  say "it votes again"
+  stop_writer
+
+  lose trivet-1 trivet-2
+  eventually prints 'exec -it POD -- trivet takeover' kubectl describe pod trivet-1
+  ready 0
+  page 'Two volumes are lost' <<< $'trivet-1,trivet-2\nyes'
+  eventually voters 3
+  no_write_lost
+  no_restarts
+}
+
+case_backup() {
+  install_chart
+  put colour blue
+  back_up
+  lose trivet-{0,1,2}
+  eventually prints 'delete configmap trivet-formed' kubectl describe pod trivet-0
+  ready 0
+  no_restarts
+
+  page 'From a backup' 1
+  BACKUP=$(kubectl exec trivet-volume -- ls /var/lib/trivet | grep '\.trivet$' | tail -1)
+  page 'From a backup' 2
+  page 'From a backup' 3
+  has colour blue
+  upgrade --set replicas=1
+
+  lose trivet-0
+  eventually prints 'cluster.form' kubectl logs trivet-0
+  page 'All volumes are lost'
+  has colour ''
+}
+
+case_archive() {
+  local last
+  start_s3
+  age-keygen -o key.txt
+  give key.txt
+  URL=s3://backups/trivet PUBLIC=$(age-keygen -y key.txt)
+  install_chart
+  page 'Back up'
+  eventually archive verify $URL --identity /tmp/key.txt
+  put colour blue
+  REVISION=$(revision)
+  put colour red
+  last=$(revision)
+  eventually archive extract $URL /tmp/last.trivet --revision "$last" --identity /tmp/key.txt
+  TIMELINE=$(archive list $URL | grep -oP 'timeline \K[^\s:,]+')
+
+  page 'From the archive' 1
+  page 'From the archive' 2
+  has colour blue
+  [ "$(revision)" -gt "$last" ] || fail "revisions are used again"
+  no_restarts
+
+  # The restore values are still set.
+  put colour green
+  lose trivet-0
+  eventually voters 3
+  prints 'nothing is restored' kubectl logs trivet-0 -c restore
+  has colour green
+}
+
+revision() { client get colour -w json | jq .header.revision; }
+
+case_adopt() {
+  git -C "$root" show "$old_commit:dist/kubernetes.yaml" | with_image | kubectl apply -f -
+  eventually ready 3
+  start_writer
+  back_up
+  page 'Without Helm' 1
+  stop_writer
+  page 'Without Helm' 2
+  prints Bound kubectl get pvc trivet-backups
+  upgrade --set replicas=4
+  lose trivet-1
+  eventually voters 4
+  no_write_lost
+}
+
+case_migrate() {
+  local copy
+  OLD=http://$(tools_address):2379
+  give "$(command -v etcd)"
+  serve ./etcd --listen-client-urls "$OLD" --advertise-client-urls "$OLD"
+  eventually tools /tmp/etcdctl --endpoints "$OLD" put colour blue
+  install_chart
+  page 'Move from an etcd chart' 1 > copy.log 2>&1 &
+  copy=$!
+  eventually prints 'all records are copied' cat copy.log
+  page 'Move from an etcd chart' 2
+  wait $copy
+  page Upgrade
+  has colour blue
+  put colour red
+}
+
+case_argo() {
+  argo_sync --set replicas=1
+  argo_sync --set replicas=3
+  voters 3
+  kubectl get configmap trivet-formed
+  render --no-hooks | kubectl diff -f -
+}
+
+# Argo CD only renders the chart, and cannot tell an install from an upgrade. So each sync runs the hooks of both.
+argo_sync() {
+  render "$@" > all.yaml
+  documents '/hook: .*pre-(install|upgrade)/' < all.yaml | run_hook
+  documents '!/helm.sh\/hook/' < all.yaml | kubectl apply -f -
+  kubectl rollout status statefulset trivet --timeout 3m
+  documents '/hook: .*post-/ && !/hook-weight/' < all.yaml | run_hook
+  documents '/hook-weight/' < all.yaml | kubectl replace --force -f -
+}
+
+run_hook() {
+  local job
+  job=$(kubectl create -f - -o name)
+  kubectl wait "$job" --for condition=Complete --timeout 3m
+  kubectl delete "$job"
+}
