@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154  # the variables of run, and those for the page's commands
 # Each case has a namespace of its own, with the restricted pod policy.
 
-cases=(templates install scale secure volumes backup archive adopt migrate argo)
+cases=(templates install scale secure tls volumes backup archive adopt migrate argo)
 
 # documents CONDITION: those of the input for which awk finds it true.
 documents() { awk -v RS='---\n' -v ORS='---\n' "$1"; }
@@ -65,7 +65,7 @@ case_scale() {
   kubectl create quota none --hard limits.memory=1500Mi
   eventually prints Gi kubectl get quota none -o jsonpath='{.status.used}'
   not upgrade --set replicas=3 --timeout 20s
-  prints '(observer.*){2}' kubectl exec trivet-0 -- trivet member list
+  prints '(unreachable.*){2}' kubectl exec trivet-0 -- trivet member list
   kubectl delete quota none
   upgrade --set replicas=3
   voters 3
@@ -80,12 +80,10 @@ case_scale() {
   same "the first pod" "$first" "$(pod_ids | cut -d ' ' -f 1)"
 }
 
-# With mutual TLS, a root token and an arbitrary user. The certificate has the names that cert-manager would be asked for.
+# With mutual TLS, a root token and an arbitrary user.
 case_secure() {
-  local names member pods
-  names=$(render --set tls.certManager.issuerRef.name=ca --show-only templates/certificate.yaml | sed -n 's/"//g; s/^    - /DNS:/p' | paste -sd,)
-  member=("subjectAltName=$names" 'extendedKeyUsage=serverAuth,clientAuth')
-  issue member "${member[@]}"
+  local pods
+  issue_member
   issue client extendedKeyUsage=clientAuth
   secret root --from-literal token=the-first-root-token-of-this-test
   give ca.crt client.{crt,key}
@@ -106,13 +104,27 @@ case_secure() {
   stop_writer
 
   say "a new certificate and token"
-  issue member "${member[@]}"
+  issue_member
   secret root --from-literal token=the-second-root-token-of-this-test
   kubectl annotate pod -l app=trivet renewed=yes # or the kubelet takes a minute
   credentials+=(--user root:the-second-root-token-of-this-test)
   eventually prints 'raft.tls has new files' kubectl logs trivet-0
   no_write_lost
   no_restarts
+}
+
+# On a running cluster.
+case_tls() {
+  install_chart
+  issue_member
+  give ca.crt
+  start_writer
+  upgrade --set tls.existingSecret=member,tls.optional=true
+  stop_writer
+  upgrade --set tls.optional=false
+  not client get key
+  scheme=https credentials=(--cacert /tmp/ca.crt)
+  no_write_lost
 }
 
 case_volumes() {

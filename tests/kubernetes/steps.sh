@@ -60,7 +60,7 @@ use_namespace() {
   eventually kubectl get serviceaccount default
 } > /dev/null
 
-ready() { same "ready pods" "$1" "$(kubectl get pod -l app=trivet --no-headers | grep -c '1/1 *Running')"; }
+ready() { same "ready pods" "$1" "$(kubectl get pod -l app=trivet --no-headers | grep -c '1/1 *Running' || true)"; }
 pod_ids() { kubectl get pod -l app=trivet -o jsonpath='{.items[*].metadata.uid}'; }
 no_restarts() { same restarts 0 "$(kubectl get pod -o json | jq '[.items[].status.containerStatuses[]?.restartCount] | add')"; }
 
@@ -162,6 +162,13 @@ issue() {
   [ -e ca.crt ] || "${new[@]}" -subj /CN=ca -keyout ca.key -out ca.crt
   "${new[@]}" -subj "/CN=$1" -CA ca.crt -CAkey ca.key -keyout "$1.key" -out "$1.crt" "${extensions[@]/#/-addext=}"
   secret "$1" --from-file "ca.crt,tls.crt=$1.crt,tls.key=$1.key"
+}
+
+# With the names that cert-manager would be asked for.
+issue_member() {
+  local names
+  names=$(render --set tls.certManager.issuerRef.name=ca --show-only templates/certificate.yaml | sed -n 's/"//g; s/^    - /DNS:/p' | paste -sd,)
+  issue member "subjectAltName=$names" extendedKeyUsage=serverAuth,clientAuth
 }
 
 secret() { kubectl create secret generic "$@" --dry-run=client -o yaml | kubectl apply -f -; }
