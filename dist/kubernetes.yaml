@@ -68,15 +68,20 @@ data:
       [[ $response != HTTP/1.?\ 200* ]] || exit 0
       sleep 1
     done
+    if ! grep -qw "$NODE" /etc/trivet/trivet.yaml; then
+      echo "$NODE is not among the members. Set replicas with helm upgrade, not kubectl scale. Helm 4 then needs --force-conflicts."
+      exit 1
+    fi
     [ -n "$response" ] || exit 0 # a node that hangs is left to the liveness probe
     echo "${response#*$'\r\n\r\n'}"
     if grep -qs '"state" *: *"new"' /var/lib/trivet/data/node.json; then
       name=${NODE%-*} kubectl="kubectl -n $NAMESPACE"
       cat << END
     In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
-    - A quorum runs, but this pod is no member: set replicas with helm upgrade, not kubectl scale.
+    - A quorum runs, but this pod is no member: $kubectl exec $name-0 -- trivet member sync --config /etc/trivet/trivet.yaml
     - Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
     - All are lost: restore a backup, or install again with the restore values. Only to start EMPTY, or if those values are set: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
+      When they are ready, protect the new cluster: $kubectl create configmap $name-formed --from-literal form=false
     END
     fi
     exit 1
@@ -223,9 +228,11 @@ spec:
         - name: trivet
           command: [sh, -c]
           args:
-            - >-
-              exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE
-              --set cluster.rejoin=true --set cluster.form=${FORM:-true}
+            - |
+              trap exit TERM
+              until grep -qw "$NODE" /etc/trivet/trivet.yaml; do sleep 1; done # the startup probe says why
+              exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
+                --set cluster.rejoin=true --set cluster.form=${FORM:-true}
           image: "trivet:0.8.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154  # the variables of run, and those for the page's commands
 # Each case has a namespace of its own, with the restricted pod policy.
 
-cases=(templates install scale secure tls volumes backup archive adopt migrate argo)
+cases=(templates install scale mistakes secure tls volumes backup archive adopt migrate argo)
 
 # documents CONDITION: those of the input for which awk finds it true.
 documents() { awk -v RS='---\n' -v ORS='---\n' "$1"; }
@@ -78,6 +78,32 @@ case_scale() {
   stop_writer
   no_restarts
   same "the first pod" "$first" "$(pod_ids | cut -d ' ' -f 1)"
+}
+
+case_mistakes() {
+  say "nodes that cannot start, so an upgrade without a cluster"
+  not install_chart --set 'extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k' --timeout 10s
+  not kubectl get configmap trivet-formed
+  not upgrade --set-json 'extraEnv=[]' --timeout 15s
+  kubectl delete pod -l app=trivet
+  upgrade
+  kubectl get configmap trivet-formed
+  start_writer
+
+  say "a setting that stops a node"
+  not upgrade --set config.auth.root_token_file=/missing --timeout 20s
+  eventually prints /missing kubectl describe pod trivet-2
+  helm rollback trivet --wait
+
+  say "a pod that is no member"
+  kubectl scale statefulset trivet --replicas 4
+  eventually prints 'not kubectl scale' kubectl describe pod trivet-3
+  upgrade --set replicas=4 --no-hooks --timeout 1s || true # as when the first hook has no cluster to ask
+  kubectl annotate pod -l app=trivet changed=yes # or the kubelet takes a minute
+  eventually prints trivet-3 kubectl exec trivet-0 -- cat /etc/trivet/trivet.yaml
+  page Scale 2
+  eventually voters 4
+  stop_writer
 }
 
 # With mutual TLS, a root token and an arbitrary user.
@@ -164,6 +190,7 @@ case_backup() {
   eventually prints 'cluster.form' kubectl logs trivet-0
   page 'All volumes are lost'
   has colour ''
+  kubectl get configmap trivet-formed
 }
 
 case_archive() {

@@ -59,9 +59,11 @@ spec:
         - name: trivet
           command: [sh, -c]
           args:
-            - >-
-              exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE
-              --set cluster.rejoin={{ .Values.rejoin }} --set cluster.form=${FORM:-true}
+            - |
+              trap exit TERM
+              until grep -qw "$NODE" /etc/trivet/trivet.yaml; do sleep 1; done # the startup probe says why
+              exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
+                --set cluster.rejoin={{ .Values.rejoin }} --set cluster.form=${FORM:-true}
           {{- $container | nindent 10 }}
             - {name: data, mountPath: /var/lib/trivet}
           ports:
