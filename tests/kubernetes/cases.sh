@@ -15,6 +15,9 @@ case_templates() {
   not grep -P "\b(trivet_\w++|up(?=\{))(?!\{namespace=\"$namespace\")" rules.yaml
   prints replicaCount not render --set replicaCount=3
   prints replicas not render --set replicas=10
+  prints replicas not render --set replicas=null # Kubernetes would take that for 1
+  prints form not render --set config.cluster.form=false
+  render --set config=null,podLabels=null,podAnnotations=null > /dev/null
   prints restore.revision not render --set restore.identitySecret=key
   prints archive.url not render --set archive.enabled=true
 }

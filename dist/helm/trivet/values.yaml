@@ -1,11 +1,12 @@
 # The manual's page is docs/statefulset.md.
 
-# The number of members: 3 tolerate one failure, and 5 two. 0 stops all pods and keeps the members.
+# The number of members: 3 tolerate one failure, and 5 two. With 1 or 2, each restart is an outage.
+# 0 stops all pods and keeps the members.
 replicas: 3
 
 image:
   repository: trivet
-  # By default the chart's appVersion.
+  # By default the chart's appVersion. Quote a number. TAG@sha256:… pins a digest.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -20,6 +21,7 @@ rejoin: true
 hookTimeoutSeconds: 240
 
 # Further settings of conf/reference.yaml, such as {limits: {max_value: 4MiB}}. A change restarts the nodes one at a time.
+# The chart itself sets the IDs, members, addresses, data_dir, cluster.form and cluster.rejoin.
 config: {}
 # Further variables of the nodes, such as [{name: TRIVET_JAVA_OPTS, value: -Xmx1g}].
 extraEnv: []

@@ -1,6 +1,6 @@
 {{/* The nodes' configuration without the members. Only a change of this restarts them. */}}
 {{- define "trivet.settings" -}}
-{{ mergeOverwrite (include "trivet.defaults" . | fromYaml) .Values.config | toYaml }}
+{{ mergeOverwrite (include "trivet.defaults" . | fromYaml) (.Values.config | default dict) | toYaml }}
 {{- end }}
 
 {{- define "trivet.defaults" -}}

@@ -10,8 +10,8 @@ Selectors cannot be changed, so they use the label "app", as kubernetes.yaml alw
 {{- $optional := eq .role "prepare" -}}
 metadata:
   labels:
-    {{- merge (dict "app" $app) (include "trivet.labels" .root | fromYaml) $values.podLabels | toYaml | nindent 4 }}
-  {{- with merge (.annotations | default dict) $values.podAnnotations }}
+    {{- merge (dict "app" $app) (include "trivet.labels" .root | fromYaml) ($values.podLabels | default dict) | toYaml | nindent 4 }}
+  {{- with merge (.annotations | default dict) ($values.podAnnotations | default dict) }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
