@@ -80,6 +80,7 @@ data:
     In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
     - A quorum runs, but this pod is no member: $kubectl exec $name-0 -- trivet member sync --config /etc/trivet/trivet.yaml
     - Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
+      Empty pods may run meanwhile. Clients and configuration need no change afterwards.
     - All are lost: restore a backup, or install again with the restore values. Only to start EMPTY, or if those values are set: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
       When they are ready, protect the new cluster: $kubectl create configmap $name-formed --from-literal form=false
     END

@@ -71,6 +71,7 @@ backups:
   # Room for the backups that are kept, and two more.
   size: 90Gi
   storageClass: ""
+  # Without one, the chart creates a claim, and the Job NAME-bind-* checks that it is writable.
   existingClaim: ""
   resources:
     requests: {cpu: 100m, memory: 256Mi}
