@@ -117,7 +117,8 @@ final class Scenarios {
             super.prepare(cluster);
             cluster.b.start(SNAPSHOTS);
             cluster.c.start();
-            for (int i = 0; i < 3; i++) {
+            // The log is first truncated just after the third snapshot has appeared. The fourth waits for that.
+            for (int i = 0; i < 4; i++) {
                 cluster.writeUntilSnapshot(cluster.b);
             }
         }
