@@ -95,6 +95,24 @@ class RejoinTest extends ChangingCluster {
     }
 
     @Test
+    void when_aRequiredAuditLogFails_then_aRejoinWaitsForIt() throws Exception {
+        Path logs = Files.createDirectory(folder.resolve("logs"));
+        settings.addAll(List.of("audit.required=true", "audit.file=" + logs.resolve("n1")));
+        startAll("n1");
+        settings.add("audit.file=" + audit("n2"));
+        startObserver("n2", "n1");
+        lose("n2");
+        Path away = Files.move(logs, folder.resolve("away"));
+        await(() -> put("n1", "k", "v").text(), text -> text.contains("audit_unavailable"));
+        start("n2", "n1", "n2");
+        awaitReason("n2", "cannot write its audit log");
+
+        Files.move(away, logs);
+        awaitReady("n2");
+        await(() -> Files.readString(logs.resolve("n1")).contains("\"op\":\"rejoin\""));
+    }
+
+    @Test
     void when_anEmptyNodeTakesTheNameOfARunningMember_then_itIsRefused() throws Exception {
         startAll("n1");
         startObserver("n2", "n1");
