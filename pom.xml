@@ -23,7 +23,10 @@
     <module>common</module>
     <module>raft</module>
     <module>server</module>
+    <module>backup</module>
+    <module>migration</module>
     <module>cli</module>
+    <module>junit</module>
     <module>tests/torture</module>
     <module>tests/simulation</module>
   </modules>
