@@ -514,10 +514,6 @@
           <version>3.2.0</version>
         </plugin>
         <plugin>
-          <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.2.0</version>
-        </plugin>
-        <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
@@ -701,6 +697,121 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn deploy publishes the libraries; see docs/releasing.md. -->
+      <id>publish</id>
+      <activation>
+        <property>
+          <name>altDeploymentRepository</name>
+        </property>
+      </activation>
+      <properties>
+        <libraries>trivet-(client|junit|server|raft|common|statemachine|etcd-proto)</libraries>
+        <published>${project.build.directory}/${project.build.finalName}</published>
+        <!-- The default goal would also deploy the test JARs, so deploy-file replaces it. -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <!-- Maven ignores a library's dependencyManagement, so a published POM lists all transitive dependencies. -->
+        <flatten.dependency.mode>all</flatten.dependency.mode>
+        <doclint>none</doclint>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>bsh-property</goal>
+                </goals>
+                <phase>deploy</phase>
+                <configuration>
+                  <source>
+                    unpublished = !project.artifactId.matches("${libraries}");
+                    repository = session.userProperties.get("altDeploymentRepository").split("::(default::)?", 2);
+                    repositoryId = repository[0];
+                    repositoryUrl = repository[1];
+                  </source>
+                  <properties>unpublished,repositoryId,repositoryUrl</properties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <phase>deploy</phase>
+                <configuration>
+                  <skipSource>${unpublished}</skipSource>
+                  <excludeResources>true</excludeResources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <phase>deploy</phase>
+                <configuration>
+                  <skip>${unpublished}</skip>
+                  <excludePackageNames>io.trivet.client.http</excludePackageNames>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>1.8.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <phase>deploy</phase>
+                <configuration>
+                  <skip>${unpublished}</skip>
+                  <flattenMode>ossrh</flattenMode>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <updatePomFile>false</updatePomFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>deploy-file</goal>
+                </goals>
+                <phase>deploy</phase>
+                <configuration>
+                  <skip>${unpublished}</skip>
+                  <url>${repositoryUrl}</url>
+                  <pomFile>${project.build.directory}/.flattened-pom.xml</pomFile>
+                  <file>${published}.jar</file>
+                  <sources>${published}-sources.jar</sources>
+                  <javadoc>${published}-javadoc.jar</javadoc>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

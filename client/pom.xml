@@ -29,6 +29,9 @@
   <properties>
     <!-- The oldest that works: Spring Boot 2.7 has it. -->
     <jackson.oldest.version>2.13.5</jackson.oldest.version>
+    <!-- A program that chooses another jackson-databind must get the jackson-core that fits it. -->
+    <flatten.dependency.mode>inherited</flatten.dependency.mode>
+    <doclint>all,-missing</doclint>
   </properties>
 
   <build>
