@@ -125,6 +125,7 @@ class ArchitectureTest {
                         "io.trivet.server.concurrent",
                         "io.trivet.server.cli..",
                         "io.trivet.server.backup",
+                        "io.trivet.server.migrate",
                         "io.trivet.server.archive..")
                 .and()
                 .doNotBelongToAnyOf(JRaftGlobals.class)

@@ -3,7 +3,6 @@ package io.trivet.server.backup;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.client.ClientFailure;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -11,7 +11,7 @@ import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restorable;
 import io.trivet.server.backup.TrivetBackup;
 import io.trivet.server.backup.Verification;
-import io.trivet.server.client.Sizes;
+import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;

@@ -6,11 +6,11 @@ import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.sync.SyncCommand;
-import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
@@ -144,8 +144,10 @@ final class MemberCommand extends CommandGroup {
             @Mixin Endpoints endpoints,
             @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id,
-            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable String raft,
-            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable String http)
+            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable
+                    String raft,
+            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable
+                    String http)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
             Optional<Member> member = member(client, id);

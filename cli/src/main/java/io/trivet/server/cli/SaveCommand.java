@@ -17,8 +17,8 @@ import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.process.Launcher;
-import io.trivet.server.client.Sizes;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileOutputStream;
 import java.net.URI;
@@ -158,10 +158,6 @@ final class SaveCommand extends ClusterCommand {
             warn(node + " has had no leader since its start, so its backup may lack any number of writes;"
                     + " compare its revision with that of the others");
         }
-    }
-
-    private void warn(String message) {
-        err().println("trivet: " + message);
     }
 
     private void checkOptions() {

@@ -1,6 +1,7 @@
 package io.trivet.server.client;
 
 import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.text.Sizes;
 
 /** How far a member is on its way into the cluster, in words that follow its name. */
 public final class MemberProgress {

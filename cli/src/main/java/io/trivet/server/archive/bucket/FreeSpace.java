@@ -1,6 +1,6 @@
 package io.trivet.server.archive.bucket;
 
-import io.trivet.server.client.Sizes;
+import io.trivet.server.text.Sizes;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.backup.Source;
 import io.trivet.server.backup.Target.Saved;
-import io.trivet.server.client.Sizes;
+import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FilterOutputStream;
 import java.io.IOException;

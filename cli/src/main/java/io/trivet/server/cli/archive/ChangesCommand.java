@@ -6,9 +6,9 @@ import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.replay.ChangeLog;
 import io.trivet.server.archive.replay.Points;
 import io.trivet.server.archive.replay.Session;
-import io.trivet.server.cli.records.Text;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
+import io.trivet.server.text.Text;
 import io.trivet.statemachine.changes.KeyChange;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
@@ -71,7 +71,7 @@ final class ChangesCommand extends ReplayCommand {
         if (isJson || out().checkError()) {
             return;
         }
-        note(
+        warn(
                 lines.first == 0
                         ? "no such key has changed from " + Points.text(from)
                                 + (to == null ? " to the end of the archive" : " to " + Points.text(to))

@@ -9,7 +9,7 @@ import io.trivet.server.archive.replay.Session;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Target;
-import io.trivet.server.client.Sizes;
+import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.disk.Disk;

@@ -94,7 +94,7 @@ abstract class ReplayCommand extends ToolCommand {
             WorkDirectory work = workDirectory(temporary == null ? defaultTemporary() : temporary);
             Progress progress = showsProgress() ? line : Progress.NONE;
             run(
-                    new Session(new Archive(bucket, identities), work, progress, this::note, InstantSource.system()),
+                    new Session(new Archive(bucket, identities), work, progress, this::warn, InstantSource.system()),
                     timeline);
         } finally {
             deleteDirectories();
@@ -129,12 +129,5 @@ abstract class ReplayCommand extends ToolCommand {
         } catch (IllegalArgumentException e) {
             throw misuse(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Tells the operator something that is no part of the result. */
-    final void note(String message) {
-        out().flush();
-        err().println("trivet: " + message);
-        err().flush();
     }
 }

@@ -76,7 +76,7 @@ final class RestoreCommand extends ReplayCommand {
         Extraction.Result extract =
                 new Extraction(session, goal, new FileTarget(file, false), Version.current()).run(timeline);
         if (extract.mayMove()) {
-            note(goal
+            warn(goal
                     + " is the last in the archive, so leases and tokens may still change in it; if the old cluster is still being archived, restore all members with --at "
                     + extract.time());
         }

@@ -2,6 +2,8 @@ package io.trivet.server.cli.migrate;
 
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.migrate.Peer;
+import io.trivet.server.text.NodeUrl;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +89,7 @@ final class SourceOptions {
     /** As for etcdctl, files for TLS turn it on where no scheme is given. */
     private URI parse(String url, boolean hasFiles) {
         try {
-            URI node = Endpoints.parse(hasFiles && !url.contains("://") ? "https://" + url : url);
+            URI node = NodeUrl.parse(hasFiles && !url.contains("://") ? "https://" + url : url);
             if (node.getHost() != null) {
                 return node;
             }

@@ -37,6 +37,13 @@ public abstract class BaseCommand {
         out().printf(Locale.ROOT, format, values).flush();
     }
 
+    /** Tells the operator something that is no part of the result, on standard error. */
+    protected void warn(String message) {
+        out().flush();
+        err().println("trivet: " + message);
+        err().flush();
+    }
+
     /** To throw when the command line asks for something that cannot be. */
     protected final ParameterException misuse(String message) {
         return new ParameterException(spec.commandLine(), message);

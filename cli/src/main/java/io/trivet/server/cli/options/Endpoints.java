@@ -9,6 +9,7 @@ import io.trivet.client.http.Transport;
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.text.NodeUrl;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
 import io.trivet.statemachine.disk.Disk;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -41,10 +41,6 @@ public final class Endpoints {
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
-    private static final Pattern FORM = Pattern.compile(
-            "(?:(https?)://)?(\\[[0-9a-f]*:[0-9a-f:.]+(?:%[\\w.-]+)?]|[\\w.-]+)(?::([0-9]{1,5}))?(?:/.*)?",
-            Pattern.CASE_INSENSITIVE);
-    private static final int MAX_PORT = 65_535;
 
     private final @Nullable String variable;
     private final InstalledNode installed;
@@ -134,12 +130,12 @@ public final class Endpoints {
         if (!given.isEmpty()) {
             return parse("--endpoint", String.join(",", given));
         } else if (config != null) {
-            return ConfigLoader.endpoints(config).stream().map(Endpoints::parse).toList();
+            return ConfigLoader.endpoints(config).stream().map(NodeUrl::parse).toList();
         } else if (variable != null) {
             return parse(VARIABLE, variable);
         } else if (installed.isConfigured()) {
             List<URI> members =
-                    installed.endpoints().stream().map(Endpoints::parse).toList();
+                    installed.endpoints().stream().map(NodeUrl::parse).toList();
             noticeOtherNode(members);
             return members;
         }
@@ -269,30 +265,12 @@ public final class Endpoints {
         List<URI> endpoints = new ArrayList<>();
         for (String text : SEPARATOR.split(texts.strip(), 0)) {
             try {
-                endpoints.add(parse(text));
+                endpoints.add(NodeUrl.parse(text));
             } catch (IllegalArgumentException e) {
                 throw new CommandLine.ParameterException(
                         spec.commandLine(), source + " has '" + text + "': " + e.getMessage());
             }
         }
         return endpoints;
-    }
-
-    /**
-     * Parses {@code host:port} or a URL; anything after the port is ignored.
-     *
-     * @throws IllegalArgumentException when it is neither
-     */
-    public static URI parse(String text) {
-        Matcher form = FORM.matcher(text);
-        if (!form.matches() || (form.group(1) == null && form.group(3) == null)) {
-            throw new IllegalArgumentException("a node is written like node1:8001, 127.0.0.1:8001 or [::1]:8001");
-        }
-        int port = form.group(3) == null ? -1 : Integer.parseInt(form.group(3));
-        if (port == 0 || port > MAX_PORT) {
-            throw new IllegalArgumentException("a port is 1 to " + MAX_PORT);
-        }
-        String scheme = "https".equalsIgnoreCase(form.group(1)) ? "https://" : "http://";
-        return URI.create(scheme + form.group(2) + (port < 0 ? "" : ":" + port));
     }
 }

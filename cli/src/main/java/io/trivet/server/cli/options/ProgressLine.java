@@ -1,7 +1,7 @@
 package io.trivet.server.cli.options;
 
 import io.trivet.server.backup.Progress;
-import io.trivet.server.client.Sizes;
+import io.trivet.server.text.Sizes;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -4,6 +4,7 @@ import io.trivet.client.ConditionFailedException;
 import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -5,6 +5,7 @@ import io.trivet.client.KeyValue;
 import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

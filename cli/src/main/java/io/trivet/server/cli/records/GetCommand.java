@@ -3,6 +3,7 @@ package io.trivet.server.cli.records;
 import io.trivet.client.KeyValue;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

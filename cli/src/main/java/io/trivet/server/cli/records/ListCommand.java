@@ -6,6 +6,7 @@ import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.stream.Stream;

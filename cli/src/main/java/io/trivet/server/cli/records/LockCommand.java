@@ -7,6 +7,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.WriteOptions;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

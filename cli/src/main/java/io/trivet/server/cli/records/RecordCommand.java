@@ -4,13 +4,14 @@ import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.process.StandardOutput.ClosedPipeException;
-import io.trivet.server.client.ClientFailure;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
@@ -107,7 +108,7 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
         return code.code();
     }
 
-    /** Tells people something that is no part of the result. */
+    @Override
     protected final void warn(String message) {
         PrintWriter err = err();
         err.println("trivet: " + Text.visible(message, "\n\t")); // which may quote a file

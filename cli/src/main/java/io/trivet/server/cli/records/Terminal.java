@@ -3,6 +3,7 @@ package io.trivet.server.cli.records;
 import io.trivet.client.Keys;
 import io.trivet.server.cli.process.Launcher;
 import io.trivet.server.cli.process.StandardOutput;
+import io.trivet.server.text.Text;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
 
     /** A value as a part of a line; for a person a long one is cut off. */
     String shortLine(byte[] value) {
-        String text = Text.line(value);
+        String text = Text.line(Keys.of(value));
         return isInteractive && text.length() > MAX_WIDTH
                 ? text.substring(
                                 0,

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.records;
 
+import io.trivet.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 

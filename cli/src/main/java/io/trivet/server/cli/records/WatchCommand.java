@@ -15,6 +15,7 @@ import io.trivet.client.WatchOptions;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.http.message.RecordJson;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

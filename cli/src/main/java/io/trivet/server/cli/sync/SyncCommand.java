@@ -2,12 +2,12 @@ package io.trivet.server.cli.sync;
 
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.trivet.server.cli.takeover;
 
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.ClusterException;
+import io.trivet.server.text.Text;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

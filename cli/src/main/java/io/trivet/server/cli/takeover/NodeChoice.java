@@ -1,9 +1,9 @@
 package io.trivet.server.cli.takeover;
 
 import io.trivet.client.http.Answer;
+import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.Patience;
-import io.trivet.server.client.ClientFailure;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import java.net.URI;

@@ -2,9 +2,9 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
+import io.trivet.server.text.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -2,9 +2,9 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
-import io.trivet.server.cli.records.Text;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Settings;
+import io.trivet.server.text.Text;
 import io.trivet.statemachine.command.Level;
 import java.util.List;
 import java.util.Optional;

@@ -10,8 +10,8 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.trivet.client.Keys;
-import io.trivet.server.cli.records.Text;
 import io.trivet.server.config.ValueType;
+import io.trivet.server.text.Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,7 +77,8 @@ final class RecordParser {
     }
 
     /** The next record; null when the file ends, and is whole. */
-    @Nullable FileRecord next() throws IOException, BadFileException {
+    @Nullable
+    FileRecord next() throws IOException, BadFileException {
         key = null;
         try {
             while (true) {

@@ -1,10 +1,10 @@
 package io.trivet.server.cli.usage;
 
 import io.trivet.client.Keys;
-import io.trivet.server.cli.records.Text;
-import io.trivet.server.client.Sizes;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.service.usage.UsageReport;
+import io.trivet.server.text.Sizes;
+import io.trivet.server.text.Text;
 import io.trivet.statemachine.usage.Usage;
 import java.util.ArrayList;
 import java.util.List;

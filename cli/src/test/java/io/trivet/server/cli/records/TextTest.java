@@ -3,6 +3,7 @@ package io.trivet.server.cli.records;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.client.Keys;
+import io.trivet.server.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class TextTest {
 
     @Test
     void when_aValueIsNoText_then_itsBytesAreShown() {
-        assertEquals("\\xff\\xfe\\x00a", Text.line(new byte[] {(byte) 0xFF, (byte) 0xFE, 0, 'a'}));
+        assertEquals("\\xff\\xfe\\x00a", Text.line(Keys.of(new byte[] {(byte) 0xFF, (byte) 0xFE, 0, 'a'})));
     }
 
     @Test

@@ -1,9 +1,9 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse.Result;
 import io.trivet.etcd.StoredAccounts;
-import io.trivet.server.cli.migrate.Mirror.EndedException;
+import io.trivet.server.migrate.Mirror.EndedException;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;

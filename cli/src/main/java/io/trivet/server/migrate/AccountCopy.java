@@ -1,9 +1,9 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.SnapshotResponse;
 import io.trivet.etcd.StoredAccounts;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import io.trivet.server.migration.AccountWarnings;
 import io.trivet.server.migration.EtcdAccounts;
 import io.trivet.server.migration.EtcdFile;

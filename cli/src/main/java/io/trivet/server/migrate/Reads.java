@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.AlarmMember;
@@ -27,7 +27,7 @@ import io.trivet.etcd.StatusResponse;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
-import io.trivet.server.client.Sizes;
-import java.io.PrintWriter;
+import io.trivet.server.text.Sizes;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** What the operator sees: progress and results on standard output, trouble on standard error. */
+/** What the operator sees: progress, results and warnings. */
 final class Screen {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final PrintWriter out;
-    private final PrintWriter err;
+    private final Consumer<String> lines;
+    private final Consumer<String> warnings;
     private long dueAt = System.nanoTime() + PERIOD_NANOS;
     private String lastProgress = "";
     private String lastWarning = "";
@@ -17,21 +17,19 @@ final class Screen {
     private long keysLeft;
     private boolean hasCaughtUp;
 
-    Screen(PrintWriter out, PrintWriter err) {
-        this.out = out;
-        this.err = err;
+    Screen(Consumer<String> lines, Consumer<String> warnings) {
+        this.lines = lines;
+        this.warnings = warnings;
     }
 
     void say(String line) {
-        out.println(line);
-        out.flush();
+        lines.accept(line);
     }
 
     /** Not twice in a row. */
     void warn(String line) {
         if (!line.equals(lastWarning)) {
-            err.println("trivet: " + line);
-            err.flush();
+            warnings.accept(line);
         }
         lastWarning = line;
         lastProgress = "";

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
@@ -20,7 +20,7 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.AuthenticateResponse;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +62,8 @@ final class Connection implements AutoCloseable {
         }
 
         /** Null if none comes in time, or if there is no more. */
-        @Nullable R next(Duration wait) throws CallException, InterruptedException {
+        @Nullable
+        R next(Duration wait) throws CallException, InterruptedException {
             try {
                 R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
                 hasEnded = response == null;

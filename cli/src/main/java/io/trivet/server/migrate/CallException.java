@@ -1,7 +1,7 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 /** A call to etcd or to the cluster has failed. The message is a sentence for the operator. */
-final class CallException extends Exception {
+public final class CallException extends Exception {
     /** What helps. */
     enum Kind {
         /** To try again. */

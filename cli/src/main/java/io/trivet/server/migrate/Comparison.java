@@ -1,8 +1,8 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.server.cli.migrate.Mirror.EndedException;
+import io.trivet.server.migrate.Mirror.EndedException;
 import io.trivet.server.migration.RecordLimits;
 import org.jspecify.annotations.Nullable;
 

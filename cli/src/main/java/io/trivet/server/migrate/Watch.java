@@ -1,9 +1,9 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.Event;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.server.cli.migrate.CallException.Kind;
-import io.trivet.server.cli.records.Text;
+import io.trivet.server.migrate.CallException.Kind;
+import io.trivet.server.text.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -8,7 +8,7 @@ import io.trivet.etcd.MigrationPosition;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.storage.Migration;
 import java.time.Duration;

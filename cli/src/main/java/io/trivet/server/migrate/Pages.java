@@ -1,10 +1,10 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import io.trivet.server.migration.RecordLimits;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

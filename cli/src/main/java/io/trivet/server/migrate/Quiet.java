@@ -1,11 +1,11 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import com.google.common.collect.Lists;
 import io.trivet.etcd.Event;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.MigrationStatus;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.command.MigrationStep.CopiedLease;
 import java.time.Duration;
@@ -110,7 +110,8 @@ final class Quiet implements AutoCloseable {
     }
 
     /** Describes the first write of a program since the last call; null if there is none. */
-    @Nullable String firstWrite() throws CallException, InterruptedException {
+    @Nullable
+    String firstWrite() throws CallException, InterruptedException {
         long newest = etcd.revision();
         try {
             for (; checked < newest; checked++) {

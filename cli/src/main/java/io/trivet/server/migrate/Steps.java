@@ -1,12 +1,12 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.Event;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.MigrationPosition;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse.Result;
-import io.trivet.server.cli.migrate.CallException.Kind;
 import io.trivet.server.http.migration.MigrationCalls;
+import io.trivet.server.migrate.CallException.Kind;
 import io.trivet.server.migration.RecordLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,8 @@ final class Steps {
     }
 
     /** Null when the cluster must be asked for it. */
-    @Nullable MigrationPosition position() {
+    @Nullable
+    MigrationPosition position() {
         return position;
     }
 

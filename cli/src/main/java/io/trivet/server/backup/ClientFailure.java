@@ -1,7 +1,8 @@
-package io.trivet.server.client;
+package io.trivet.server.backup;
 
 import io.trivet.client.TrivetException;
 import io.trivet.client.http.Answer;
+import io.trivet.server.text.TlsAdvice;
 import java.net.URI;
 import java.util.Map;
 import javax.net.ssl.SSLException;

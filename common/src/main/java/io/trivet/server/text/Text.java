@@ -1,6 +1,5 @@
-package io.trivet.server.cli.records;
+package io.trivet.server.text;
 
-import io.trivet.client.Keys;
 import java.util.Locale;
 import java.util.function.IntFunction;
 
@@ -13,24 +12,19 @@ public final class Text {
         return visible(key.replace("\\", "\\\\"), "");
     }
 
-    /** A value as a part of a line. */
-    static String line(byte[] value) {
-        return line(Keys.of(value));
-    }
-
     /**
      * Writes control characters and bytes that are no text as C does: {@code \n}, <code>\x1b</code>. Marks that turn the direction of
      * writing count too, as what follows them is not what it looks like.
      *
-     * @param text from {@link Keys#of}
+     * @param text from the client's {@code Keys.of}
      * @param allowed characters to leave as they are
      */
-    static String visible(String text, String allowed) {
+    public static String visible(String text, String allowed) {
         return visible(text, allowed, Text::escaped);
     }
 
     /** The same JSON, in which no character does anything to a terminal. */
-    static String json(String json) {
+    public static String json(String json) {
         return visible(json, "\n\t", character -> String.format(Locale.ROOT, "\\u%04x", character));
     }
 

@@ -1,7 +1,7 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.Event;
-import io.trivet.server.cli.migrate.CallException.Kind;
+import io.trivet.server.migrate.CallException.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

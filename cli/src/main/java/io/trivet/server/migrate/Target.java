@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse;

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

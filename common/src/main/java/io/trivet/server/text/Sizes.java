@@ -1,4 +1,4 @@
-package io.trivet.server.client;
+package io.trivet.server.text;
 
 import java.util.Locale;
 

@@ -1,11 +1,11 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.trivet.etcd.AuthenticateRequest;
-import io.trivet.server.cli.migrate.CallException.Kind;
-import io.trivet.server.cli.records.Text;
-import io.trivet.server.client.TlsAdvice;
+import io.trivet.server.migrate.CallException.Kind;
+import io.trivet.server.text.Text;
+import io.trivet.server.text.TlsAdvice;
 import io.trivet.server.tls.TlsProblem;
 import java.net.ConnectException;
 import java.net.URI;
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param token empty for none
  * @param login null for none
  */
-record Peer(
+public record Peer(
         String name,
         List<URI> nodes,
         @Nullable SSLContext tls,
         String token,
         @Nullable AuthenticateRequest login) {
-    static final String ETCD = "etcd";
-    static final String TRIVET = "the cluster";
+    public static final String ETCD = "etcd";
+    public static final String TRIVET = "the cluster";
 
     /**
      * What a call's failure means. Where a node is unavailable, the message is only its reason.

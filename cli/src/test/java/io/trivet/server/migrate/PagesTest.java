@@ -1,4 +1,4 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,8 +1,8 @@
-package io.trivet.server.cli.migrate;
+package io.trivet.server.migrate;
 
 import io.trivet.etcd.Member;
-import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.records.Text;
+import io.trivet.server.text.NodeUrl;
+import io.trivet.server.text.Text;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -30,7 +30,8 @@ final class Witness implements AutoCloseable {
     }
 
     /** Another member than the one that has sent the last response; null if there is none. It warns if none responds. */
-    @Nullable Reads find() throws CallException, InterruptedException {
+    @Nullable
+    Reads find() throws CallException, InterruptedException {
         if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
             return reads;
         }
@@ -74,7 +75,7 @@ final class Witness implements AutoCloseable {
     /** Null for what has no host, such as a Unix socket. */
     private static @Nullable URI parse(String url) {
         try {
-            URI node = Endpoints.parse(url);
+            URI node = NodeUrl.parse(url);
             return node.getHost() == null ? null : node;
         } catch (IllegalArgumentException e) {
             return null;

@@ -1,0 +1,203 @@
+package io.trivet.server.migrate;
+
+import com.google.protobuf.ByteString;
+import io.trivet.etcd.MigrationRequest;
+import io.trivet.etcd.MigrationStatus;
+import io.trivet.server.migrate.Mirror.EndedException;
+import io.trivet.statemachine.storage.Migration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs, finishes or aborts a migration into one cluster. For one thread; its calls block. */
+public final class Migrator implements AutoCloseable {
+    private static final Duration ALARM_INTERVAL = Duration.ofSeconds(5);
+
+    private final Peer cluster;
+    private final Connection toCluster;
+    private final Target target;
+    private final Screen screen;
+
+    /**
+     * How to finish.
+     *
+     * @param quietTime how long etcd must have had no writes
+     * @param temporary the directory for a snapshot of etcd; null omits its users and roles
+     */
+    public record Cutover(Duration quietTime, @Nullable Path temporary) {}
+
+    /** @param lines receives progress and results */
+    public Migrator(Peer cluster, Consumer<String> lines, Consumer<String> warnings) {
+        this.cluster = cluster;
+        this.toCluster = new Connection(cluster);
+        this.target = new Target(toCluster);
+        this.screen = new Screen(lines, warnings);
+    }
+
+    /** Deletes the copy, and opens the cluster for writes. */
+    public void abort() throws CallException, InterruptedException {
+        if (!target.status().hasSource()) {
+            screen.say("there is no migration, and nothing is changed");
+            return;
+        }
+        do {
+            target.step(Migration.ABORTED, MigrationRequest.newBuilder().setAbort(true));
+        } while (target.status().hasSource());
+        if (target.status().getFinishedAt() > 0) {
+            throw CallException.refused("another command has finished the migration, and nothing is deleted");
+        }
+        screen.say("the copy is deleted, and the cluster takes writes");
+    }
+
+    /** @param cutover null follows etcd until another command ends the migration */
+    public void migrate(Peer from, @Nullable Cutover cutover) throws CallException, InterruptedException {
+        try (Connection connection = new Connection(from)) {
+            Reads etcd = new Reads(connection, Pages.ETCD_KEYS);
+            if (isFinished(from, etcd, cutover != null)) {
+                return;
+            }
+            LeaseCopy leases = new LeaseCopy(etcd, target, screen);
+            try (Mirror mirror = new Mirror(etcd, target, leases, screen);
+                    Witness witness = new Witness(from, etcd, screen)) {
+                mirror.check();
+                etcd.requireIntact();
+                if (from.login() != null && cluster.token().isEmpty() && cutover == null) {
+                    screen.warn("etcd has users, but until --finish whoever reaches the cluster can read the copy");
+                }
+                if (cutover != null) {
+                    finish(etcd, mirror, leases, witness, cutover);
+                } else {
+                    witness.find(); // to warn before programs are down
+                    follow(etcd, mirror, leases);
+                }
+            } catch (EndedException e) {
+                if (e.finishedAt == 0) {
+                    throw CallException.refused("another command has aborted the migration");
+                }
+                screen.say("another command has finished the migration");
+            }
+        }
+    }
+
+    /**
+     * Reaches both sides, and reports a migration that is finished. What is wrong now is most likely wrong on the command line, so
+     * nothing is tried again.
+     */
+    private boolean isFinished(Peer from, Reads etcd, boolean finishes) throws CallException, InterruptedException {
+        MigrationStatus status;
+        try {
+            status = target.status();
+            target.reads().revision();
+        } catch (CallException e) {
+            status = statusAsUserOf(from, e);
+        }
+        Finished finished = new Finished(status, screen);
+        long keys;
+        try {
+            keys = etcd.count(ByteString.EMPTY);
+        } catch (CallException e) {
+            if (!finishes || !Finished.is(status) || e.kind() != CallException.Kind.UNAVAILABLE) {
+                throw e;
+            }
+            finished.reportWithoutEtcd(e);
+            return true;
+        }
+        if (etcd.clusterId() == target.reads().clusterId()) {
+            throw CallException.refused("--from and --endpoint name the same cluster");
+        } else if (!Finished.is(status) || finished.allowsAnother(keys)) {
+            return false;
+        }
+        finished.report(etcd);
+        return true;
+    }
+
+    /**
+     * A finished migration may have turned authentication on, with etcd's users. A password that has TLS to etcd is not sent without.
+     *
+     * @param refusal of the cluster; thrown unless the migration is finished
+     */
+    private MigrationStatus statusAsUserOf(Peer from, CallException refusal)
+            throws CallException, InterruptedException {
+        Peer asUser = new Peer(Peer.TRIVET, cluster.nodes(), cluster.tls(), "", from.login());
+        if (refusal.kind() == CallException.Kind.NEEDS_TOKEN
+                && from.login() != null
+                && (cluster.isEncrypted() || !from.isEncrypted())) {
+            try (Connection connection = new Connection(asUser)) {
+                MigrationStatus status = new Target(connection).status();
+                if (Finished.is(status)) {
+                    return status;
+                }
+            } catch (CallException e) {
+                refusal.addSuppressed(e);
+            }
+        }
+        throw refusal;
+    }
+
+    private void follow(Reads etcd, Mirror mirror, LeaseCopy leases)
+            throws CallException, EndedException, InterruptedException {
+        Retries retries = new Retries(screen, null);
+        long checkedAt = System.nanoTime();
+        while (true) {
+            try {
+                if (System.nanoTime() - checkedAt > ALARM_INTERVAL.toNanos()) {
+                    etcd.requireIntact();
+                    checkedAt = System.nanoTime();
+                }
+                mirror.step();
+                if (mirror.revision() > 0) {
+                    leases.copyAllIfDue();
+                    screen.following(mirror.revision(), etcd.newest());
+                }
+            } catch (CallException e) {
+                if (e.kind() == CallException.Kind.NEEDS_TOKEN) {
+                    throw CallException.refused(
+                            e.getMessage() + ". If --finish has turned authentication on, nothing more is to do");
+                }
+                retries.after(closed(e, mirror));
+            }
+        }
+    }
+
+    private void finish(Reads etcd, Mirror mirror, LeaseCopy leases, Witness witness, Cutover cutover)
+            throws CallException, EndedException, InterruptedException {
+        try (Quiet quiet = new Quiet(etcd, cutover.quietTime(), target.status())) {
+            Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet, witness);
+            long revision;
+            try {
+                revision = finish.run(new AccountCopy(etcd, cutover.temporary()));
+            } catch (CallException e) {
+                throw finish.isSent()
+                        ? CallException.refused(
+                                e.getMessage()
+                                        + ". The migration may be finished: then the cluster takes writes, and this command says so when you run it again")
+                        : closed(e, mirror);
+            }
+            try {
+                etcd.requireIntact();
+            } catch (CallException e) {
+                throw CallException.refused("the migration is finished, but " + e.getMessage());
+            }
+            screen.say("finished: the cluster takes writes, from revision " + (revision + 1) + " on");
+            String write = quiet.firstWrite();
+            if (write != null) {
+                throw CallException.refused(
+                        "a program has written to etcd since, and the cluster lacks that: " + write);
+            }
+        }
+    }
+
+    /** Adds what state a failure leaves. */
+    private static CallException closed(CallException failure, Mirror mirror) {
+        return failure.isFinal() && mirror.hasBegun()
+                ? CallException.refused(
+                        failure.getMessage() + ". The cluster takes no writes until migrate --finish or --abort")
+                : failure;
+    }
+
+    @Override
+    public void close() {
+        toCluster.close();
+    }
+}
