@@ -114,7 +114,7 @@ podDisruptionBudget:
 # Opens the Raft port only to the nodes. Without TLS, nothing else protects it.
 networkPolicy:
   enabled: true
-  # Who may reach the client port, as in a NetworkPolicy's "from". By default everyone.
+  # The clients that may reach the client port, as in a NetworkPolicy's "from". By default all.
   clients: []
 
 # For the Prometheus operator. The rules are those of conf/alerts.yaml, for the series of this ServiceMonitor.
