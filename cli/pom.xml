@@ -20,6 +20,20 @@
       <artifactId>trivet-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-backup</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-migration</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -28,7 +42,7 @@
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
     </dependency>
-    <!-- For archive: S3, and the age format. What is provided goes to lib/s3, which bin/trivet adds for that command alone. -->
+    <!-- What is provided goes to lib/s3, which bin/trivet adds for the command archive alone. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -40,32 +54,11 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-framework</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-x25519</artifactId>
-    </dependency>
-    <!-- For migrate. The JDK's client cannot speak gRPC: it has no trailers, and no HTTP/2 without TLS. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf-lite</artifactId>
-      <exclusions>
-        <!-- protobuf-java has its classes. -->
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-javalite</artifactId>
-        </exclusion>
-      </exclusions>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-backup</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>
@@ -98,6 +91,14 @@
 
   <build>
     <finalName>trivet</finalName>
+    <resources>
+      <resource>
+        <directory>../conf</directory>
+        <includes>
+          <include>logback.xml</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

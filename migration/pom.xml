@@ -9,4 +9,35 @@
   <artifactId>trivet-migration</artifactId>
   <name>Trivet migration</name>
   <description>Copies a running etcd into a cluster.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-server</artifactId>
+    </dependency>
+    <!-- The JDK's client cannot speak gRPC: it has no trailers, and no HTTP/2 without TLS. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf-lite</artifactId>
+      <exclusions>
+        <!-- protobuf-java has its classes. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-javalite</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-test-support</artifactId>
+    </dependency>
+  </dependencies>
 </project>

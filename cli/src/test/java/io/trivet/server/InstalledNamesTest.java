@@ -44,7 +44,7 @@ class InstalledNamesTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module : List.of("client", "common", "statemachine", "raft", "server", "cli")) {
+        for (String module : List.of("client", "common", "statemachine", "raft", "server", "backup", "migration", "cli")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main"))) {
                 files.filter(file -> file.toString().matches(".*\\.(java|js|json|html)"))
                         .forEach(sources::add);
