@@ -1,11 +1,11 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.ConfiguredFiles;
-import io.trivet.server.FatalExit;
-import io.trivet.server.LogConfiguration;
-import io.trivet.server.LogOutput;
 import io.trivet.server.Node;
 import io.trivet.server.cli.options.BaseCommand;
+import io.trivet.server.cli.process.FatalExit;
+import io.trivet.server.cli.process.LogConfiguration;
+import io.trivet.server.cli.process.LogOutput;
 import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.cli.systemd.Notifier;
 import io.trivet.server.cli.systemd.ServiceMounts;

@@ -2,9 +2,9 @@ package io.trivet.server.cli;
 
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Transport;
-import io.trivet.server.FatalExit;
 import io.trivet.server.Node;
 import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.process.FatalExit;
 import io.trivet.server.cli.training.Certificates;
 import io.trivet.server.cli.training.Load;
 import io.trivet.server.client.ClusterException;

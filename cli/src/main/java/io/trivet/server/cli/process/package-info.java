@@ -1,4 +1,4 @@
-/** What the command line gets from its process: descriptors, the bytes of arguments, and the script that started it. */
+/** The process: its exit, signals, logging, JVM properties, descriptors and arguments. Loggers keep their released names. */
 @NullMarked
 package io.trivet.server.cli.process;
 

@@ -1,5 +1,6 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
+import io.trivet.server.Node;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * not stop in order: what has failed must not be written to again.
  */
 public final class FatalExit implements FatalErrorHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(FatalExit.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.FatalExit");
     private static final long ANSWERS_MILLIS = 500;
     private static final Duration LONGEST_STOP = Duration.ofSeconds(10);
     private static final int OUT_OF_MEMORY = 3;

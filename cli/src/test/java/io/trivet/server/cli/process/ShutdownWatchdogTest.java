@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

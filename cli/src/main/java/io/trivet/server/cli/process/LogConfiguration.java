@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
@@ -29,7 +29,7 @@ public final class LogConfiguration {
         } catch (JoranException e) {
             throw new IllegalStateException("the logback.xml in the JAR cannot be read", e);
         }
-        context.getLogger(LogConfiguration.class)
+        context.getLogger("io.trivet.server.LogConfiguration")
                 .error(
                         "{} cannot be used, so the log has its default configuration: {}",
                         System.getProperty("logback.configurationFile"),

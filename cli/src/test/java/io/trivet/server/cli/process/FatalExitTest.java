@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -28,7 +28,7 @@ class FatalExitTest {
     @Test
     void when_theNodeCannotStart_then_theLogSaysWhyAndTheExitCode(@TempDir Path folder) throws Exception {
         StringWriter err = new StringWriter();
-        try (RecordedLog log = new RecordedLog(FatalExit.class);
+        try (RecordedLog log = new RecordedLog("io.trivet.server.FatalExit");
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int code = Main.run(
                     new PrintWriter(err),

@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
 import java.time.Duration;
 import java.util.function.IntConsumer;
@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** Ends a process whose orderly stop hangs. No more is lost than with kill -9, and nothing that was acknowledged. */
 public final class ShutdownWatchdog {
-    private static final Logger LOG = LoggerFactory.getLogger(ShutdownWatchdog.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.ShutdownWatchdog");
 
     private ShutdownWatchdog() {}
 

@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
 import io.trivet.server.concurrent.Threads;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package io.trivet.server;
+package io.trivet.server.cli.process;
 
 import io.trivet.testing.Poll;
 import java.io.ByteArrayOutputStream;
