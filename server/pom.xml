@@ -55,6 +55,7 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>
@@ -107,12 +108,6 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>../conf</directory>
-        <includes>
-          <include>logback.xml</include>
-        </includes>
-      </resource>
-      <resource>
         <directory>../docs</directory>
         <targetPath>ui</targetPath>
         <includes>
@@ -120,6 +115,17 @@
         </includes>
       </resource>
     </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../conf</directory>
+        <includes>
+          <include>logback.xml</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

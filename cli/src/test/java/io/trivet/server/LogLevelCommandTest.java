@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
+import io.trivet.server.cli.process.LogbackLevels;
+import io.trivet.server.concurrent.SystemScheduler;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -16,7 +18,7 @@ class LogLevelCommandTest {
 
     @Test
     void when_levelIsChangedAndRestored_then_eachAnswerShowsIt(@TempDir Path folder) throws Exception {
-        try (TestNode node = new TestNode(folder)) {
+        try (TestNode node = new TestNode(folder, new LogbackLevels(SystemScheduler.INSTANCE))) {
             node.awaitReady();
             String endpoint = "--endpoint=" + node.uri("");
             String configured = run(0, "log-level", endpoint);

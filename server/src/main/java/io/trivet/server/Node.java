@@ -1,64 +1,211 @@
 package io.trivet.server;
 
-import io.trivet.server.concurrent.Scheduler;
+import com.google.common.base.Throwables;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.server.raft.storage.FatalErrorHandler;
-import io.trivet.server.transport.Names;
-import java.util.concurrent.ExecutorService;
+import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.ClusterService.Health;
+import java.net.URI;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node in this process: {@linkplain Start starts} it, and closes its parts in the opposite order. After a takeover it does both again,
- * because the Raft group is another one then. {@link #close} may be called once.
+ * A node in this JVM, and the only way to start one. Thread-safe.
+ *
+ * <p>A thread of its own {@linkplain Start starts} it, and closes its parts in the opposite order. After a takeover it does both again,
+ * because the Raft group is another one then.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private final Scheduler scheduler = SystemScheduler.INSTANCE;
     private final NodeConfig config;
+    private final Host host;
     private final FatalErrorHandler fatal;
-    private final Supervisor supervisor;
     private final Parts parts = new Parts();
-    private boolean isClosed;
+    private final NodeControl control = new NodeControl();
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private volatile @Nullable Start latest;
+    private volatile @Nullable ClusterService cluster;
 
-    private Node(NodeConfig config, FatalErrorHandler fatal, Supervisor supervisor) {
+    private Node(NodeConfig config, Host host) {
         this.config = config;
-        this.fatal = fatal;
-        this.supervisor = supervisor;
+        this.host = host;
+        this.fatal = Objects.requireNonNullElseGet(host.exit(), SelfStop::new);
     }
 
-    /** Starts a node that no service manager follows. */
-    public static Node start(NodeConfig config, FatalErrorHandler fatal) throws InterruptedException {
-        return start(config, fatal, Supervisor.NONE);
+    /** Returns at once. The node soon listens, and responds with what it is waiting for. */
+    public static Node start(NodeConfig config, Host host) {
+        Node node = new Node(config, host);
+        Thread thread = Threads.named("trivet-node").newThread(node::run);
+        thread.setContextClassLoader(Node.class.getClassLoader()); // all its threads inherit that
+        thread.start();
+        return node;
+    }
+
+    /** Has the node's addresses, in {@link NodeConfig#self}. */
+    public NodeConfig config() {
+        return config;
+    }
+
+    /** Where clients of both APIs reach it. */
+    public URI endpoint() {
+        return URI.create((config.http().tls() == null ? "http://" : "https://")
+                + config.self().http());
+    }
+
+    /** Completes when the node takes part in the cluster; there may be no leader yet. Fails when it has stopped before that. */
+    public CompletableFuture<Void> started() {
+        return started.copy();
     }
 
     /**
-     * Starts a node. When this returns, the node listens and takes part in the cluster; there may be no leader yet.
-     * Before that it already listens, and responds with what it is waiting for.
+     * Waits for {@link #started}.
      *
-     * @param fatal ends the process when the node's storage fails later
-     * @throws Refusal when it must not start, or cannot
+     * @throws Refusal when the node must not start, or cannot
+     * @throws CancellationException when it was stopped first
      */
-    public static Node start(NodeConfig config, FatalErrorHandler fatal, Supervisor supervisor)
-            throws InterruptedException {
-        JRaftGlobals.load();
-        Names.cacheBriefly();
-        Node node = new Node(withinOpenFiles(config), fatal, supervisor);
+    public Node awaitStart() throws InterruptedException {
         try {
-            node.startOrRepair();
-            return node;
-        } catch (RuntimeException | InterruptedException e) {
-            node.parts.close();
-            throw e;
+            started.get();
+            return this;
+        } catch (ExecutionException e) {
+            Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+            throw new IllegalStateException(e.getCause());
         }
+    }
+
+    /** What {@code /readyz} says. */
+    public Health readiness() {
+        Start start = latest;
+        return start == null || control.mustStop()
+                ? new Health(false, "not ready: it does not run")
+                : start.readiness();
+    }
+
+    public boolean isLeader() {
+        ClusterService serving = cluster;
+        return serving != null && serving.isLeader();
+    }
+
+    /** Whether it serves, and knows that the cluster has a level. */
+    public boolean hasLevel(int level) {
+        ClusterService serving = cluster;
+        return serving != null && serving.hasLevel(level);
+    }
+
+    /** Why the node has not started, or stops by itself. */
+    public Optional<Throwable> failure() {
+        return Optional.ofNullable(failure.get());
+    }
+
+    /** Completes when all is closed, whatever the reason. */
+    public CompletableFuture<Void> stopped() {
+        return stopped.copy();
+    }
+
+    /**
+     * Begins to stop, in any phase: hands over the leadership, refuses new requests and finishes those in progress, then closes the log,
+     * the listener, the store and the directory.
+     */
+    public void stop() {
+        control.stop();
+    }
+
+    /** Stops and waits, for ten seconds at most once the node has started and unless its disk hangs. May be repeated. */
+    @Override
+    public void close() {
+        stop();
+        stopped.join();
+    }
+
+    private void run() {
+        try {
+            JRaftGlobals.load();
+            serve(withinOpenFiles(config));
+        } catch (Throwable e) { // also an Error, such as for a missing native library
+            failed(e);
+        } finally {
+            try {
+                closeParts();
+            } finally {
+                started.completeExceptionally(
+                        failure().orElseGet(() -> new CancellationException("the node was stopped")));
+                stopped.complete(null);
+            }
+        }
+    }
+
+    private void serve(NodeConfig limited) throws InterruptedException {
+        startOrRepair(limited);
+        started.complete(null);
+        while (control.awaitRestart()) {
+            LOG.info("{} restarts for the takeover", config.nodeId());
+            closeParts();
+            startOrRepair(limited);
+        }
+        LOG.info("{} is stopping", config.nodeId());
+    }
+
+    private void failed(Throwable e) {
+        if (e instanceof InterruptedException && control.mustStop()) {
+            return;
+        } else if (!started.isDone()) {
+            failure.compareAndSet(null, e);
+            if (e instanceof Error) { // the parts may never close
+                started.completeExceptionally(e);
+            }
+            return;
+        }
+        closeParts();
+        if (e instanceof Refusal refusal && refusal.exitCode() == ExitCode.REMOVED) {
+            fatal.removed(String.valueOf(e.getMessage()));
+        } else {
+            fatal.halt("the node cannot restart for the takeover: " + e.getMessage(), e);
+        }
+    }
+
+    private void closeParts() {
+        cluster = null;
+        latest = null;
+        parts.close();
+    }
+
+    /** Damage that only a later phase finds is repaired by a second start. */
+    private void startOrRepair(NodeConfig limited) throws InterruptedException {
+        Start first = begin(limited);
+        try {
+            cluster = first.all();
+        } catch (Refusal e) {
+            if (!first.noteDamage(e)) {
+                throw e;
+            }
+            closeParts();
+            cluster = begin(limited).all();
+        }
+        LOG.info("{} has started", config.nodeId());
+        host.supervisor().isUp();
+    }
+
+    private Start begin(NodeConfig limited) {
+        Start start = new Start(SystemScheduler.INSTANCE, limited, parts, fatal, host, control);
+        latest = start;
+        return start;
     }
 
     /** Allows clients no more connections than leave the node the files that it needs itself. */
@@ -80,54 +227,22 @@ public final class Node implements AutoCloseable {
         return config.withMaxConnections(connections);
     }
 
-    /** Damage that only a later phase finds is repaired by a second start. */
-    private synchronized void startOrRepair() throws InterruptedException {
-        Start first = new Start(scheduler, config, parts, fatal, supervisor);
-        RaftService raft;
-        try {
-            raft = first.all();
-        } catch (Refusal e) {
-            if (!first.noteDamage(e)) {
-                throw e;
-            }
-            parts.close();
-            raft = new Start(scheduler, config, parts, fatal, supervisor).all();
+    private final class SelfStop implements FatalErrorHandler {
+        @Override
+        public void halt(String message, @Nullable Throwable cause) {
+            stopFor(Reason.STORAGE.because(message, cause));
         }
-        LOG.info("{} has started", config.nodeId());
-        supervisor.isUp();
-        raft.takeovers().restartBy(() -> {
-            ExecutorService thread = scheduler.pool("trivet-restart", 1);
-            thread.execute(this::restart);
-            thread.shutdown();
-        });
-    }
 
-    private synchronized void restart() {
-        if (isClosed) {
-            return;
+        @Override
+        public void removed(String message) {
+            stopFor(Reason.REMOVED.because(message));
         }
-        LOG.info("{} restarts for the takeover", config.nodeId());
-        parts.close();
-        try {
-            startOrRepair();
-        } catch (InterruptedException | RuntimeException | Error e) {
-            parts.close();
-            if (e instanceof Refusal failed && failed.exitCode() == ExitCode.REMOVED) {
-                fatal.removed(String.valueOf(e.getMessage()));
-            } else {
-                fatal.halt("the node cannot restart for the takeover: " + e.getMessage(), e);
+
+        private void stopFor(Refusal why) {
+            if (failure.compareAndSet(null, why)) {
+                stop();
+                LOG.warn("{} stops: {}", config.nodeId(), why.getMessage());
             }
         }
-    }
-
-    /**
-     * Stops in order, within ten seconds: hands over the leadership, refuses new requests and finishes those in progress,
-     * then closes the log, the listener, the store and the folder.
-     */
-    @Override
-    public synchronized void close() {
-        isClosed = true;
-        LOG.info("{} is stopping", config.nodeId());
-        parts.close();
     }
 }

@@ -19,6 +19,7 @@ import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogService;
 import io.trivet.server.service.Retention;
 import io.trivet.server.service.TokenService;
@@ -60,7 +61,7 @@ final class Serving {
     }
 
     /** The order is also that of a stop, backwards. */
-    void start() {
+    ClusterService start(LogLevels logLevels) {
         HttpServer http = listeners.http;
         ExecutorService workers = listeners.workers;
         Retention retention = local.opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
@@ -123,12 +124,13 @@ final class Serving {
         http.serve(
                 new Services(
                         scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens,
-                        usage),
+                        usage, logLevels),
                 startMonitor(archive));
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         local.opened(raft::handOver); // the first thing that a stopping node does, while it still serves
         local.opened(() -> closing.set(true));
+        return cluster;
     }
 
     private MonitorHandler startMonitor(ArchiveMonitor archive) {

@@ -11,6 +11,7 @@ import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.http.HttpServer;
 import io.trivet.server.raft.Admission;
 import io.trivet.server.raft.LocalNode;
 import io.trivet.server.raft.OfflineLog;
@@ -25,6 +26,8 @@ import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.raft.storage.LimitedStore;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.LogFork;
+import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.ClusterService.Health;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
@@ -49,33 +52,42 @@ final class Start {
     private final NodeConfig config;
     private final Parts parts;
     private final FatalErrorHandler exit;
-    private final Supervisor supervisor;
+    private final Host host;
+    private final NodeControl control;
     private volatile @Nullable DataFolder locked;
+    private volatile @Nullable HttpServer http;
 
     private record Local(LocalNode node, Listeners listeners, Inspection files) {}
 
     private record Recovered(Store store, StorageSpace space, StoreMetrics metrics, Position position) {}
 
     /** @param parts receives all that is opened; the caller closes it, also after a refusal */
-    Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit, Supervisor supervisor) {
+    Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit, Host host, NodeControl control) {
         this.scheduler = scheduler;
         this.config = config;
         this.parts = parts;
         this.exit = exit;
-        this.supervisor = supervisor;
+        this.host = host;
+        this.control = control;
     }
 
     /** Blocks until the node takes part in the cluster and listens to clients. There may be no leader yet. */
-    RaftService all() throws InterruptedException {
+    ClusterService all() throws InterruptedException {
         try {
             Local local = local();
-            Position position = repair(local);
+            Position position = control.interruptibly(() -> repair(local));
             Recovered recovered = recover(local.node(), position);
-            Admission admitted = admit(local.node(), recovered);
+            Admission admitted = control.interruptibly(() -> admit(local.node(), recovered));
             return run(local, recovered, admitted);
         } catch (IOException | UncheckedIOException | StoreException e) {
             throw refusal(e);
         }
+    }
+
+    /** What {@code /readyz} says. */
+    Health readiness() {
+        HttpServer listening = http;
+        return listening == null ? new Health(false, "not ready: it does not listen yet") : listening.readiness();
     }
 
     /** 1. Locks the directory, listens, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
@@ -83,9 +95,10 @@ final class Start {
         ConfiguredFiles.check(config);
         DataFolder folder = parts.add(DataFolder.open(config));
         locked = folder;
-        MemoryBudget memory = MemoryBudget.of(config);
+        MemoryBudget memory = MemoryBudget.of(config, host.memoryShares());
         Listeners listeners = new Listeners(scheduler, config, memory, parts);
-        supervisor.listens(listeners.http::readiness, listeners.clients.each());
+        http = listeners.http;
+        host.supervisor().listens(listeners.http::readiness, listeners.clients.each());
         RepairMetrics.register(listeners.metrics, folder);
         new RepairFolder(folder).recover();
         IdentityRules.requireIncluded(folder.identity(), folder.root());
@@ -98,13 +111,16 @@ final class Start {
                 notingDamage(),
                 reason -> {
                     listeners.http.starting(reason);
-                    supervisor.isUp();
+                    host.supervisor().isUp();
                 },
                 listeners.metrics,
                 listeners.clients,
                 listeners.raftTls,
                 parts::add);
-        Admission.renewIfRemoved(node);
+        control.interruptibly(() -> {
+            Admission.renewIfRemoved(node);
+            return node;
+        });
         return new Local(node, listeners, Inspection.of(folder));
     }
 
@@ -133,7 +149,7 @@ final class Start {
     }
 
     /** 5. Starts JRaft, asks whether others have taken over, installs the guards, and only then votes and serves. */
-    private RaftService run(Local local, Recovered recovered, Admission admitted) throws IOException {
+    private ClusterService run(Local local, Recovered recovered, Admission admitted) throws IOException {
         RaftService raft;
         try {
             raft = new RaftService(
@@ -144,8 +160,8 @@ final class Start {
             throw refusal(e);
         }
         recovered.metrics().registerAges(raft.log()::clusterMillis);
-        new Serving(local.node(), local.listeners(), recovered.store(), raft).start();
-        return raft;
+        raft.takeovers().restartBy(control::restart);
+        return new Serving(local.node(), local.listeners(), recovered.store(), raft).start(host.logLevels());
     }
 
     private StoreOptions storeOptions(MemoryBudget memory) {

@@ -6,20 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -27,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,68 +36,48 @@ abstract class ChangingCluster {
     @TempDir
     Path folder;
 
-    final Map<String, Address> addresses = new TreeMap<>();
-    private final Deque<Integer> ports = new ArrayDeque<>(FreePorts.some(20));
-    final Map<String, Started> nodes = new TreeMap<>();
     String clusterId = "test";
+    final EmbeddedCluster cluster =
+            new EmbeddedCluster(clusterId, id -> folder.resolve(id), FreePorts::one, Host.DEFAULT);
     int snapshotLogEntries = 1_000_000;
 
     /** Of the nodes that start from now on, as for {@code --set}. */
     final List<String> settings = new ArrayList<>();
 
-    record Address(String host, int raftPort, int http) {
-        String raft() {
-            return host + ":" + raftPort;
-        }
-    }
-
-    /** A node that is starting or runs, and why it would have ended its process. */
-    record Started(CompletableFuture<Node> node, CompletableFuture<String> removed, Thread thread) {}
+    record Address(String raft, int raftPort, int http) {}
 
     @AfterEach
-    void stopAll() throws Exception {
-        for (String id : List.copyOf(nodes.keySet())) {
-            stop(id);
-        }
+    void stopAll() {
+        cluster.close();
     }
 
     // ------------------------------------------------------------------ nodes
 
     Address address(String id) {
-        return addresses.computeIfAbsent(id, any -> new Address("127.0.0.1", ports.remove(), ports.remove()));
+        NodeConfig.Member member = cluster.member(id);
+        return new Address(
+                member.raft().toString(), member.raft().port(), member.http().port());
     }
 
     /** Gives a member other addresses, of which its cluster knows nothing. */
     void move(String id, String host) {
-        addresses.put(id, new Address(host, ports.remove(), ports.remove()));
+        move(id, host + ":" + FreePorts.one(), FreePorts.one());
+    }
+
+    void move(String id, String raft, int http) {
+        cluster.move(
+                new NodeConfig.Member(id, NodeConfig.Address.parse(raft), new NodeConfig.Address("127.0.0.1", http)));
     }
 
     NodeConfig config(String id, String... members) throws Exception {
-        List<String> lines = new ArrayList<>();
-        for (String member : members) {
-            Address address = address(member);
-            lines.add("  - {id: %s, raft: \"%s\", http: \"127.0.0.1:%d\"}"
-                    .formatted(member, address.raft(), address.http()));
-        }
-        Path file = folder.resolve(id + ".yaml");
-        Files.writeString(
-                file, """
-                node_id: %s
-                cluster_id: %s
-                data_dir: %s
-                members:
-                %s
-                raft:
-                  election_timeout: 3s
-                  freshness_probe_interval: 100ms
-                  transfer_timeout: 300ms
-                  snapshot_log_entries: %d
-                storage: {row_cache: 1MiB}
-                """.formatted(id, clusterId, folder.resolve(id), String.join("\n", lines), snapshotLogEntries));
-        List<String> overrides =
-                new ArrayList<>(TestTls.overrides(Files.createDirectories(folder.resolve("tls-" + id))));
-        overrides.addAll(settings);
-        return ConfigLoader.load(file, overrides);
+        List<String> usual = List.of(
+                "cluster_id=" + clusterId,
+                "raft.election_timeout=3s",
+                "raft.freshness_probe_interval=100ms",
+                "raft.transfer_timeout=300ms",
+                "raft.snapshot_log_entries=" + snapshotLogEntries,
+                "storage.row_cache=1MiB");
+        return cluster.configure(id, List.of(members), TestTls.overrides(folder.resolve("tls-" + id), usual, settings));
     }
 
     void startAll(String... members) throws Exception {
@@ -112,38 +89,15 @@ abstract class ChangingCluster {
     }
 
     void start(String id, String... members) throws Exception {
-        NodeConfig config = config(id, members);
-        CompletableFuture<Node> node = new CompletableFuture<>();
-        CompletableFuture<String> removed = new CompletableFuture<>();
-        FatalErrorHandler end = new FatalErrorHandler() {
-            @Override
-            public void halt(String message, @Nullable Throwable cause) {
-                removed.completeExceptionally(new AssertionError(message, cause));
-            }
-
-            @Override
-            public void removed(String message) {
-                removed.complete(message);
-            }
-        };
-        Thread thread = new Thread(() -> {
-            try {
-                node.complete(Node.start(config, end));
-            } catch (InterruptedException | RuntimeException e) {
-                node.completeExceptionally(e);
-            }
-        });
-        nodes.put(id, new Started(node, removed, thread));
-        thread.start();
+        cluster.start(config(id, members));
     }
 
-    void stop(String id) throws Exception {
-        Started started = nodes.remove(id);
-        started.thread().interrupt();
-        started.thread().join();
-        if (!started.node().isCompletedExceptionally()) {
-            started.node().get().close();
-        }
+    Node node(String id) {
+        return cluster.nodes().get(id);
+    }
+
+    void stop(String id) {
+        cluster.stop(id);
     }
 
     /** Stops a node, and leaves its folder as a kill -9 would. */
@@ -183,7 +137,7 @@ abstract class ChangingCluster {
 
     String refusal(String id, String... members) throws Exception {
         start(id, members);
-        CompletableFuture<Node> node = nodes.get(id).node();
+        CompletableFuture<Void> node = node(id).started();
         ExecutionException refused = assertThrows(ExecutionException.class, () -> node.get(30, TimeUnit.SECONDS));
         stop(id);
         return String.valueOf(refused.getCause().getMessage());
@@ -191,15 +145,10 @@ abstract class ChangingCluster {
 
     /** What the node says, whether it runs when it learns it or is just starting. */
     String removed(String id) throws Exception {
-        CompletableFuture<String> atStart = new CompletableFuture<>();
-        nodes.get(id).node().whenComplete((node, failure) -> {
-            if (failure instanceof Refusal e) {
-                assertEquals(ExitCode.REMOVED, e.exitCode());
-                atStart.complete(e.getMessage());
-            }
-        });
-        return (String)
-                CompletableFuture.anyOf(nodes.get(id).removed(), atStart).get(30, TimeUnit.SECONDS);
+        node(id).stopped().get(30, TimeUnit.SECONDS);
+        Refusal why = (Refusal) node(id).failure().orElseThrow();
+        assertEquals(ExitCode.REMOVED, why.exitCode(), why::getMessage);
+        return why.getMessage();
     }
 
     // ------------------------------------------------------------------ requests
@@ -312,10 +261,7 @@ abstract class ChangingCluster {
     void awaitReady(String... ids) throws Exception {
         for (String id : ids) {
             await(() -> {
-                CompletableFuture<Node> node = nodes.get(id).node();
-                if (node.isCompletedExceptionally()) {
-                    node.join(); // says why it has not started
-                }
+                assertEquals(Optional.empty(), node(id).failure());
                 return readyz(id).status() == 200;
             });
         }

@@ -36,7 +36,7 @@ class CommitNoticeClusterTest extends ChangingCluster {
         startAll("a");
         Address own = address("b");
         try (Relay relay = new Relay(List.of(own.raftPort()), this::newConnection)) {
-            addresses.put("b", new Address(own.host(), relay.port(), own.http()));
+            move("b", "127.0.0.1:" + relay.port(), own.http());
             settings.add("raft.listen=" + own.raft());
             start("b", "a", "b");
             await(() -> readyz("b").text().contains("waits to be added"));

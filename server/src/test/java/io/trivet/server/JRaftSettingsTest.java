@@ -39,7 +39,8 @@ class JRaftSettingsTest {
         private Starting() {}
 
         public static void main(String[] arguments) throws Exception {
-            Node.start(ConfigLoader.load(Path.of(arguments[0]), List.of()), (message, cause) -> System.exit(1))
+            Node.start(ConfigLoader.load(Path.of(arguments[0]), List.of()), Host.DEFAULT)
+                    .awaitStart()
                     .close();
             System.out.println("buffer " + Utils.RAFT_DATA_BUF_SIZE);
             System.exit(0);

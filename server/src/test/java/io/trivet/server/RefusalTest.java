@@ -299,7 +299,8 @@ class RefusalTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             List<String> settings =
                     List.of("data_dir=" + directory.resolve("data"), "http.listen=127.0.0.1:" + taken.getLocalPort());
-            Node.start(ConfigLoader.load(null, settings), (message, cause) -> {})
+            Node.start(ConfigLoader.load(null, settings), Host.DEFAULT)
+                    .awaitStart()
                     .close();
         }
     }

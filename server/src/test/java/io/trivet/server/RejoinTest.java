@@ -116,18 +116,15 @@ class RejoinTest extends ChangingCluster {
     void when_anEmptyNodeTakesTheNameOfARunningMember_then_itIsRefused() throws Exception {
         startAll("n1");
         startObserver("n2", "n1");
-        nodes.put("running", nodes.remove("n2"));
         settings.addAll(List.of(
                 "data_dir=" + folder.resolve("other"),
                 "raft.listen=127.0.0.2:" + address("n2").raftPort()));
-        addresses.put(
-                "n2",
-                new Address(
-                        "127.0.0.1", address("n2").raftPort(), address("other").http()));
-        start("n2", "n1", "n2");
+        move("n2", address("n2").raft(), address("other").http());
 
-        awaitReason("n2", "the leader finds another node");
-        assertEquals("observer", roles("n1").get("n2"));
+        try (Node other = Node.start(config("n2", "n1", "n2"), Host.DEFAULT)) {
+            await(() -> other.readiness().reason(), reason -> reason.contains("the leader finds another node"));
+            assertEquals("observer", roles("n1").get("n2"));
+        }
     }
 
     @Test
@@ -195,7 +192,7 @@ class RejoinTest extends ChangingCluster {
         Disk.deleteTree(folder.resolve("n1/store"));
         start("n2", THREE);
         start("n3", THREE);
-        nodes.values().forEach(started -> started.node().join());
+        cluster.nodes().values().forEach(node -> node.started().join());
         start("n1", THREE);
         awaitReason("n1", "for the voters at [" + address("n2").raft() + "]");
     }
@@ -205,7 +202,7 @@ class RejoinTest extends ChangingCluster {
         sleepThroughRejoin();
         start("n2", THREE);
         start("n3", THREE);
-        nodes.values().forEach(started -> started.node().join());
+        cluster.nodes().values().forEach(node -> node.started().join());
         await(() -> post("n2", "/v1/cluster/takeover", "{\"lost\":[\"n1\"]}"), response -> response.status() == 200);
         write("n2");
     }
@@ -257,7 +254,7 @@ class RejoinTest extends ChangingCluster {
     }
 
     private void assertNoLeader(String asked) throws Exception {
-        nodes.values().forEach(started -> started.node().join());
+        cluster.nodes().values().forEach(node -> node.started().join());
         long end = System.nanoTime() + 8 * ELECTION_TIMEOUT.toNanos();
         await(() -> {
             assertFalse(roles(asked).containsValue("leader"));

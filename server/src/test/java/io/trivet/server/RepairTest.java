@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -410,7 +411,7 @@ class RepairTest {
     }
 
     private void assertRefused(int node, String why) {
-        Refusal refused = (Refusal) assertThrows(IllegalStateException.class, () -> cluster.start(node))
+        Refusal refused = (Refusal) assertThrows(ExecutionException.class, () -> cluster.start(node))
                 .getCause();
         assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
         assertTrue(refused.getMessage().contains(why), refused::getMessage);

@@ -153,7 +153,8 @@ class RestartTest {
     @Test
     void when_folderIsInUse_then_secondNodeIsRefused() throws Exception {
         try (TestNode node = new TestNode(folder)) {
-            Refusal refused = assertThrows(Refusal.class, () -> Node.start(node.config(), (m, c) -> {}));
+            Refusal refused = assertThrows(
+                    Refusal.class, () -> Node.start(node.config(), Host.DEFAULT).awaitStart());
             assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
             assertTrue(refused.getMessage().contains("in use"), refused.getMessage());
         }

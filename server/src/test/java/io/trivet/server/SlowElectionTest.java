@@ -31,7 +31,9 @@ class SlowElectionTest {
         NodeConfig config = config(folder);
         List<String> fatal = new CopyOnWriteArrayList<>();
         for (int i = 0; i < Rounds.count(5); i++) {
-            Node.start(config, (message, cause) -> fatal.add(message)).close();
+            Node.start(config, Host.exitingBy((message, cause) -> fatal.add(message)))
+                    .awaitStart()
+                    .close();
         }
         assertEquals(List.of(), fatal);
     }

@@ -80,7 +80,7 @@ class TakeoverTest extends ChangingCluster {
         for (String id : List.of("a1", "a2")) {
             String advice = removed(id);
             assertTrue(advice.contains("after revision " + revision) && advice.contains("member add " + id), advice);
-            assertTrue(nodes.get(id).node().isCompletedExceptionally(), "it has taken part in Raft");
+            assertTrue(node(id).started().isCompletedExceptionally(), "it has taken part in Raft");
             stop(id);
         }
         assertTrue(refusal("a1", "a1", "a2").contains("since the takeover of"));
@@ -272,7 +272,7 @@ class TakeoverTest extends ChangingCluster {
 
         // The same command does not pass for a second takeover, when the new cluster has lost its majority too.
         stop(leader("b1"));
-        String left = nodes.keySet().iterator().next();
+        String left = cluster.nodes().keySet().iterator().next();
         await(() -> told(takeOver(left, "a1")).equals("409 lost_differs"));
     }
 

@@ -1,10 +1,10 @@
 package io.trivet.server;
 
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.http.ApiDescription;
-import io.trivet.statemachine.command.Level;
+import io.trivet.server.service.LogLevels;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -33,30 +32,25 @@ import java.util.stream.Stream;
 final class TestNode implements AutoCloseable {
     private static final HttpClient CLIENT = TestTls.client();
 
-    private final Path config;
-    private NodeConfig nodeConfig;
+    private static final List<String> SETTINGS = List.of(
+            "raft.election_timeout=200ms",
+            "raft.freshness_probe_interval=100ms",
+            "storage.row_cache=1MiB",
+            "limits.default_timeout=30s");
+
     private final AtomicReference<String> fatal = new AtomicReference<>();
-    private Node node;
+    private final EmbeddedCluster cluster;
+    private NodeConfig nodeConfig;
 
     /** @param overrides as for {@code --set} */
     TestNode(Path folder, String... overrides) throws Exception {
-        Files.createDirectories(folder);
-        List<Integer> ports = FreePorts.some(2);
-        int http = ports.get(0);
-        int raft = ports.get(1);
-        config = folder.resolve("node.yaml");
-        Files.writeString(config, """
-                node_id: solo
-                cluster_id: test
-                data_dir: %s
-                members:
-                  - {id: solo, raft: "127.0.0.1:%s", http: "127.0.0.1:%s"}
-                raft:
-                  election_timeout: 200ms
-                  freshness_probe_interval: 100ms
-                storage: {row_cache: 1MiB}
-                limits: {default_timeout: 30s}
-                """.formatted(folder.resolve("data"), raft, http));
+        this(folder, LogLevels.FIXED, overrides);
+    }
+
+    TestNode(Path folder, LogLevels levels, String... overrides) throws Exception {
+        Path data = Files.createDirectories(folder).resolve("data");
+        Host host = new Host((message, cause) -> fatal.set(message), Supervisor.NONE, levels, 1);
+        cluster = new EmbeddedCluster("test", id -> data, FreePorts::one, host);
         nodeConfig = load(overrides);
         start();
     }
@@ -68,8 +62,7 @@ final class TestNode implements AutoCloseable {
     static TestNode settled(Path folder, String... overrides) throws Exception {
         TestNode node = new TestNode(folder, overrides);
         try {
-            node.awaitReady();
-            node.awaitLevel(Level.NEWEST);
+            node.cluster.awaitSettled();
             return node;
         } catch (Exception | AssertionError e) {
             node.abandon();
@@ -78,18 +71,17 @@ final class TestNode implements AutoCloseable {
     }
 
     private NodeConfig load(String... overrides) throws Exception {
-        List<String> all = new ArrayList<>(TestTls.overrides(config.getParent()));
-        all.addAll(List.of(overrides));
-        return ConfigLoader.load(config, all);
+        return cluster.configure(
+                "solo", List.of("solo"), TestTls.overrides(configFile().getParent(), SETTINGS, List.of(overrides)));
     }
 
     void start() throws Exception {
-        node = Node.start(nodeConfig, (message, cause) -> fatal.set(message));
+        cluster.start(nodeConfig).awaitStart();
     }
 
     /** Starts without waiting, and as it would after a stop. */
     void restart() throws Exception {
-        node.close();
+        cluster.close();
         start();
     }
 
@@ -104,7 +96,7 @@ final class TestNode implements AutoCloseable {
     void crashAndRestart() throws Exception {
         Path data = nodeConfig.dataDir();
         Path image = crashImage();
-        node.close();
+        cluster.close();
         deleteTree(data);
         Files.move(image, data);
         start();
@@ -119,7 +111,7 @@ final class TestNode implements AutoCloseable {
 
     /** The file that the node was configured from. */
     Path configFile() {
-        return config;
+        return cluster.configFile("solo");
     }
 
     /** Copies the files of a node that runs, all as of one moment: a snapshot may come or go meanwhile. */
@@ -186,7 +178,7 @@ final class TestNode implements AutoCloseable {
 
     /** Stops a node that would have ended its process. */
     void abandon() {
-        node.close();
+        cluster.close();
     }
 
     NodeConfig config() {
@@ -221,7 +213,7 @@ final class TestNode implements AutoCloseable {
 
     /** Blocks until the node serves linearizable reads. */
     void awaitReady() throws Exception {
-        await("/readyz", answer -> answer.status() == 200);
+        cluster.awaitReady();
     }
 
     /** Blocks until the cluster has a level. */
@@ -252,7 +244,7 @@ final class TestNode implements AutoCloseable {
 
     @Override
     public void close() {
-        node.close();
+        cluster.close();
         if (fatal.get() != null) {
             throw new AssertionError("the node would have ended itself: " + fatal.get());
         }

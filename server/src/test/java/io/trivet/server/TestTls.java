@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -53,6 +54,13 @@ final class TestTls {
         List<String> all = new ArrayList<>(write(AUTHORITY, folder, "http"));
         all.add("http.tls.optional=true");
         return all;
+    }
+
+    /** The same, followed by a fixture's settings and a test's. */
+    static List<String> overrides(Path folder, List<String> usual, List<String> more) throws Exception {
+        return Stream.of(overrides(Files.createDirectories(folder)), usual, more)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Writes a certificate for this machine; returns the settings for a listener with it. */

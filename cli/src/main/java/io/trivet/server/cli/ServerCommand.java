@@ -1,14 +1,18 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.ConfiguredFiles;
+import io.trivet.server.Host;
 import io.trivet.server.Node;
 import io.trivet.server.cli.options.BaseCommand;
 import io.trivet.server.cli.process.FatalExit;
 import io.trivet.server.cli.process.LogConfiguration;
 import io.trivet.server.cli.process.LogOutput;
+import io.trivet.server.cli.process.LogbackLevels;
+import io.trivet.server.cli.process.NodeProperties;
 import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.cli.systemd.Notifier;
 import io.trivet.server.cli.systemd.ServiceMounts;
+import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -89,6 +93,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
 
     /** @param mayForm whether a new data directory may become the member of a cluster */
     private static int run(NodeConfig config, NodeSummary summary, boolean mayForm) {
+        NodeProperties.set();
         HeapGrowth.limit();
         LogOutput log = LogOutput.install();
         Journal.install();
@@ -106,7 +111,8 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
                         summary.source()
                                 + " lists no members, so this node would form a cluster of its own; set node_id and members there");
             }
-            node.set(Node.start(config, end, systemd));
+            Host host = new Host(end, systemd, new LogbackLevels(SystemScheduler.INSTANCE), 1);
+            node.set(Node.start(config, host).awaitStart());
             new CountDownLatch(1).await(); // a signal ends the process
             return ExitCode.OK.code();
             // also an Error, such as the JVM throws for a missing native library: half a node must not keep running

@@ -3,6 +3,7 @@ package io.trivet.server.steps;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trivet.client.TrivetClient;
+import io.trivet.server.Host;
 import io.trivet.server.Node;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.failure.Refusal;
@@ -106,7 +107,9 @@ final class Member {
             try {
                 List<String> all = new ArrayList<>(settings);
                 all.add("data_dir=" + data());
-                node = Node.start(ConfigLoader.load(config(), all), (message, cause) -> exit(own, message));
+                node = Node.start(
+                        ConfigLoader.load(config(), all), Host.exitingBy((message, cause) -> exit(own, message)));
+                node.awaitStart();
                 new CountDownLatch(1).await();
             } catch (Refusal e) {
                 exit(own, "code " + e.exitCode().code() + ": " + e.getMessage());

@@ -49,9 +49,15 @@ public final class MemoryBudget {
 
     /** For a node that has this JVM to itself. */
     public static MemoryBudget of(NodeConfig config) {
-        long heap = Runtime.getRuntime().maxMemory();
-        long direct = Math.max(0, DirectMemory.limit(heap) - config.storage().rowCacheBytes());
-        return new MemoryBudget(heap, direct, config.limits().maxInflightBytes());
+        return of(config, 1);
+    }
+
+    /** For a node that has one of so many equal shares of this JVM's memory. */
+    public static MemoryBudget of(NodeConfig config, int shares) {
+        long total = Runtime.getRuntime().maxMemory();
+        long direct = Math.max(
+                0, DirectMemory.limit(total) / shares - config.storage().rowCacheBytes());
+        return new MemoryBudget(total / shares, direct, config.limits().maxInflightBytes());
     }
 
     /** For so many bytes of heap, and as much direct memory. */

@@ -25,12 +25,6 @@ public final class TlsFiles {
     private static final String OF_MEMBERS = "raft.tls";
     private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
-    static {
-        // The JVM reads it when TLS is first used. No client needs such a second handshake, and only the first is
-        // prepared for.
-        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-    }
-
     /** The files are replaced one after the other. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 

@@ -140,7 +140,7 @@ final class Routes {
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
         ArchiveHandler archive = new ArchiveHandler(services);
-        LogLevelHandler logLevel = new LogLevelHandler(services.scheduler(), config.nodeId());
+        LogLevelHandler logLevel = new LogLevelHandler(services.logLevels(), config.nodeId());
         CompletableFuture<Response> description =
                 CompletableFuture.completedFuture(Response.ofResource(DESCRIPTION, Json.MEDIA_TYPE));
         List<Route> calls = List.of(

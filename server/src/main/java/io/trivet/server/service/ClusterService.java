@@ -93,6 +93,11 @@ public final class ClusterService {
         return cluster.term();
     }
 
+    /** Whether this node takes itself for the leader. */
+    public boolean isLeader() {
+        return nodeId().equals(cluster.leader());
+    }
+
     /** What this node says of itself. */
     public MemberStatus own() {
         return cluster.own();

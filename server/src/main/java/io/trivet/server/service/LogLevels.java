@@ -1,45 +1,20 @@
 package io.trivet.server.service;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
-import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
- * The log levels of this process, which an operator can change for some time. Afterwards, and after a restart, the configured
- * ones apply again. Thread-safe; no method blocks.
+ * The log levels, which an operator can change for some time. Afterwards, and after a restart, the configured ones apply again.
+ * Thread-safe; no method blocks. The defaults are for a node that does not own the log.
  */
-public final class LogLevels {
+public interface LogLevels {
+    LogLevels FIXED = new LogLevels() {};
+
     /** The logger that is the parent of all that Trivet has. */
-    public static final String TRIVET = "io.trivet";
-
-    /** Those that can be changed. Other libraries, such as Undertow, log headers and bodies of requests at their lowest levels. */
-    private static final List<String> PARENTS = List.of(TRIVET, "com.alipay");
-
-    /** When a request between members fails, JRaft logs all of it, with the values that it has. So these log nothing. */
-    private static final List<String> SILENT = List.of(
-            "com.alipay.sofa.jraft.rpc.RpcRequestProcessor",
-            "com.alipay.sofa.jraft.rpc.impl.AbstractClientService",
-            "com.alipay.sofa.jraft.rpc.impl.core.DefaultRaftClientService");
-
-    private static final List<Level> LEVELS =
-            List.of(Level.OFF, Level.ERROR, Level.WARN, Level.INFO, Level.DEBUG, Level.TRACE);
-
-    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(LogLevels.class);
-
-    private final Scheduler scheduler;
-    private final Executor thread;
-    private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    private final Map<Logger, Change> changes = new HashMap<>();
+    String TRIVET = "io.trivet";
 
     /**
      * The level of a logger.
@@ -47,139 +22,30 @@ public final class LogLevels {
      * @param configured the level that it has once the change has ended; null without a change
      * @param remaining how long the change lasts; null without one
      */
-    public record LoggerLevel(
+    record LoggerLevel(
             String logger,
             String level,
             @Nullable String configured,
             @Nullable Duration remaining) {}
 
-    /** @param own the configured level; null for a logger that has the level of its parent */
-    private record Change(@Nullable Level own, long end, Scheduler.Timeout timeout) {}
-
-    public LogLevels(Scheduler scheduler) {
-        this.scheduler = scheduler;
-        this.thread = scheduler.pool("trivet-log-levels", 1);
-        SILENT.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
-    }
-
     /** All loggers that can be changed and have a level of their own, sorted by name. The others have that of their parent. */
-    public synchronized List<LoggerLevel> all() {
-        return context.getLoggerList().stream()
-                .filter(logger -> logger.getLevel() != null && isChangeable(logger.getName()))
-                .map(this::level)
-                .toList();
-    }
-
-    private LoggerLevel level(Logger logger) {
-        String level = logger.getEffectiveLevel().toString();
-        Change change = changes.get(logger);
-        return change == null
-                ? new LoggerLevel(logger.getName(), level, null, null)
-                : new LoggerLevel(
-                        logger.getName(),
-                        level,
-                        levelAfter(logger, change).toString(),
-                        Duration.ofNanos(Math.max(0, change.end() - scheduler.nanoTime())));
-    }
-
-    /** The level that a logger has once a change has ended: its own, or that of the next parent, which may be changed too. */
-    private Level levelAfter(Logger logger, Change ended) {
-        Level level = ended.own();
-        String name = logger.getName();
-        while (level == null) {
-            int dot = name.lastIndexOf('.');
-            name = dot < 0 ? Logger.ROOT_LOGGER_NAME : name.substring(0, dot);
-            Logger parent = context.getLogger(name);
-            Change change = changes.get(parent);
-            level = change == null || change.end() - ended.end() > 0 ? parent.getLevel() : change.own();
-        }
-        return level;
-    }
-
-    /** The configured level of a logger; null if it has that of its parent. */
-    private @Nullable Level own(Logger logger) {
-        Change change = changes.get(logger);
-        return change == null ? logger.getLevel() : change.own();
+    default List<LoggerLevel> all() {
+        return List.of();
     }
 
     /**
      * Changes the level of a logger and its children.
      *
      * @param name in full, or its end, as log lines have it
-     * @param ttl how long the change lasts
      * @throws FailureException when there is no such logger or level
      */
-    public synchronized void change(String name, String level, Duration ttl) {
-        Logger logger = find(name);
-        Level wanted = LEVELS.stream()
-                .filter(known -> known.toString().equalsIgnoreCase(level))
-                .findFirst()
-                .orElseThrow(() -> invalid("a log level is one of " + LEVELS + ", or configured"));
-        long end = scheduler.nanoTime() + ttl.toNanos();
-        // The log may hang, and the timer must not.
-        Scheduler.Timeout timeout = scheduler.at(end, () -> thread.execute(() -> expire(logger, end)));
-        Change before = changes.put(logger, new Change(own(logger), end, timeout));
-        if (before != null) {
-            before.timeout().cancel();
-        }
-        LOG.info("the log level of {} is {} for {} s", logger.getName(), wanted, ttl.toSeconds());
-        logger.setLevel(wanted);
+    default void change(String name, String level, Duration ttl) {
+        throw new FailureException(
+                new Failure.Invalid("invalid_parameter", "this node is embedded, and its host sets the log levels"));
     }
 
-    /**
-     * Ends the change of a logger.
-     *
-     * @throws FailureException when there is no such logger
-     */
-    public synchronized void restore(String name) {
-        end(find(name));
-    }
+    /** @throws FailureException when there is no such logger */
+    default void restore(String name) {}
 
-    /** Ends all changes. */
-    public synchronized void restoreAll() {
-        List.copyOf(changes.keySet()).forEach(this::end);
-    }
-
-    /** Ends a change, unless another one came after it. */
-    private synchronized void expire(Logger logger, long end) {
-        Change change = changes.get(logger);
-        if (change != null && change.end() == end) {
-            end(logger);
-        }
-    }
-
-    private void end(Logger logger) {
-        Change change = changes.remove(logger);
-        if (change != null) {
-            change.timeout().cancel();
-            logger.setLevel(change.own());
-            LOG.info("the log level of {} is {} again", logger.getName(), logger.getEffectiveLevel());
-        }
-    }
-
-    private Logger find(String name) {
-        List<Logger> found = context.getLoggerList().stream()
-                .filter(logger -> isChangeable(logger.getName()))
-                .filter(logger ->
-                        logger.getName().equals(name) || logger.getName().endsWith("." + name))
-                .toList();
-        if (found.size() == 1) {
-            return found.get(0);
-        }
-        throw invalid(
-                found.isEmpty()
-                        ? "there is no such logger; take the name in a log line, " + String.join(", ", PARENTS)
-                                + ", or a package in one of them"
-                        : "several loggers have this name: "
-                                + found.stream().map(Logger::getName).toList());
-    }
-
-    private static boolean isChangeable(String name) {
-        return !SILENT.contains(name)
-                && PARENTS.stream().anyMatch(parent -> name.equals(parent) || name.startsWith(parent + "."));
-    }
-
-    private static FailureException invalid(String detail) {
-        return new FailureException(new Failure.Invalid("invalid_parameter", detail));
-    }
+    default void restoreAll() {}
 }

@@ -50,6 +50,7 @@ public final class ServedCalls {
                         null,
                         null,
                         null,
+                        null,
                         null),
                 null,
                 new RequestLoad(SystemScheduler.INSTANCE, config),

@@ -1,10 +1,15 @@
 package io.trivet.server.raft.jraft;
 
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.alipay.sofa.jraft.util.Utils;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.raft.snapshot.Snapshots;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * JRaft settings that exist only once per process: its buffers for snapshots and entries, and the pool that runs
@@ -12,15 +17,24 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class JRaftGlobals {
 
-    private static final Set<String> GROUPS = ConcurrentHashMap.newKeySet();
+    private static final Map<String, ThreadPoolExecutor> POOLS = new ConcurrentHashMap<>();
 
     static {
-        // Parts of a snapshot are read into a buffer of this size. It grows by the same size and is copied each time:
-        // with JRaft's default of 1 KiB, a thousand times for one message.
-        System.setProperty("jraft.byte_buf.size", Integer.toString(Snapshots.PART_BYTES));
-        // JRaft would keep the buffers of sent entries for reuse, 256 for each thread and each as large as it ever was:
-        // a leader that replicates long values would hold hundreds of megabytes.
-        System.setProperty("jraft.max_collector_size_per_thread", "0");
+        Properties before = (Properties) System.getProperties().clone();
+        Map<String, String> settings = Map.of(
+                // Parts of a snapshot are read into a buffer of this size. It grows by the same size and is copied each
+                // time:
+                // with JRaft's default of 1 KiB, a thousand times for one message.
+                "jraft.byte_buf.size",
+                Integer.toString(Snapshots.PART_BYTES),
+                // JRaft would keep the buffers of sent entries for reuse, 256 for each thread and each as large as it
+                // ever was:
+                // a leader that replicates long values would hold hundreds of megabytes.
+                "jraft.max_collector_size_per_thread",
+                "0");
+        System.getProperties().putAll(settings);
+        Utils.cpus(); // its class reads them once, so the host gets its own back
+        settings.keySet().forEach(key -> System.getProperties().compute(key, (same, ours) -> before.get(key)));
     }
 
     private JRaftGlobals() {}
@@ -41,10 +55,18 @@ public final class JRaftGlobals {
      * in flight. JRaft keeps the pool for as long as the process runs, so it does not come from a node's scheduler.
      */
     static void prepareGroup(String groupId) {
-        if (!GROUPS.add(groupId)) {
-            return;
-        }
-        int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-        ThreadPoolsFactory.registerThreadPool(groupId, Threads.pool("trivet-raft-closure", threads));
+        POOLS.computeIfAbsent(groupId, id -> {
+                    ThreadPoolExecutor pool = Threads.pool(
+                            "trivet-raft-closure",
+                            Math.max(2, Runtime.getRuntime().availableProcessors()));
+                    ThreadPoolsFactory.registerThreadPool(id, pool);
+                    return pool;
+                })
+                .setKeepAliveTime(30, TimeUnit.SECONDS);
+    }
+
+    /** Lets the pool's idle threads end soon. It still works for other nodes of the group. */
+    static void releaseGroup(String groupId) {
+        Objects.requireNonNull(POOLS.get(groupId)).setKeepAliveTime(500, TimeUnit.MILLISECONDS);
     }
 }

@@ -304,6 +304,7 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
 
     private static void stop(RaftGroupService group, JRaftParts parts) {
         parts.stopping();
+        JRaftGlobals.releaseGroup(group.getGroupId());
         group.shutdown();
         try {
             group.join();

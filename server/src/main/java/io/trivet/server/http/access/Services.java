@@ -8,6 +8,7 @@ import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogService;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
@@ -32,4 +33,5 @@ public record Services(
         LogService log,
         ArchiveMonitor archive,
         TokenService tokens,
-        UsageService usage) {}
+        UsageService usage,
+        LogLevels logLevels) {}

@@ -2,7 +2,6 @@ package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Lifetimes;
@@ -24,8 +23,8 @@ public final class LogLevelHandler {
     private final LogLevels levels;
     private final String nodeId;
 
-    public LogLevelHandler(Scheduler scheduler, String nodeId) {
-        this.levels = new LogLevels(scheduler);
+    public LogLevelHandler(LogLevels levels, String nodeId) {
+        this.levels = levels;
         this.nodeId = nodeId;
     }
 

@@ -21,7 +21,7 @@ final class ErrorLog extends AppenderBase<ILoggingEvent> {
         root.detachAndStopAllAppenders();
         root.addAppender(log);
         root.setLevel(Level.ERROR);
-        ((Logger) LoggerFactory.getLogger("io.trivet")).setLevel(null);
+        List.of("com.alipay", "log").forEach(jraft -> ((Logger) LoggerFactory.getLogger(jraft)).setLevel(Level.OFF));
         return log;
     }
 

@@ -8,6 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.server.cli.process.LogbackLevels;
+import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.http.HttpServer;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RecordedLog;
@@ -39,7 +41,7 @@ class LogLevelTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder.resolve("node"));
+        node = new TestNode(folder.resolve("node"), new LogbackLevels(SystemScheduler.INSTANCE));
         node.awaitReady();
     }
 

@@ -1,7 +1,8 @@
-package io.trivet.server.transport;
+package io.trivet.server.cli.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.server.transport.Names;
 import java.io.BufferedReader;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("its process has the ports of all nodes for a moment, so none could listen again")
-class NamesTest {
+class NodePropertiesTest {
     @TempDir
     private Path folder;
 
@@ -42,7 +43,7 @@ class NamesTest {
 
         public static void main(String[] arguments) throws Exception {
             Path hosts = Path.of(arguments[0]);
-            Names.cacheBriefly();
+            NodeProperties.set();
             Files.writeString(hosts, "127.0.0.2 moved\n");
             expect("127.0.0.2", "moved");
             if (Names.lookUp("new") != null) {

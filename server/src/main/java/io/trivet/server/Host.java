@@ -1,0 +1,24 @@
+package io.trivet.server;
+
+import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.service.LogLevels;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link Node} gets from the program that runs it. That program also configures SLF4J, and must silence {@code com.alipay}'s
+ * {@code rpc} package, which logs values.
+ *
+ * @param exit must end the process or close the node; null has the node stop by itself
+ * @param memoryShares the node sizes itself for one of so many shares of the JVM's memory
+ */
+public record Host(@Nullable FatalErrorHandler exit, Supervisor supervisor, LogLevels logLevels, int memoryShares) {
+    public static final Host DEFAULT = sharing(1);
+
+    public static Host sharing(int memoryShares) {
+        return new Host(null, Supervisor.NONE, LogLevels.FIXED, memoryShares);
+    }
+
+    public static Host exitingBy(FatalErrorHandler exit) {
+        return new Host(exit, Supervisor.NONE, LogLevels.FIXED, 1);
+    }
+}

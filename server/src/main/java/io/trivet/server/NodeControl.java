@@ -1,0 +1,60 @@
+package io.trivet.server;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Passes requests to stop or restart to the thread of a {@link Node}. Thread-safe. */
+final class NodeControl {
+    private boolean mustStop;
+    private boolean mustRestart;
+    private @Nullable Thread waiter;
+
+    /** A step of a start that may wait for other members for ever. */
+    interface Wait<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    synchronized void stop() {
+        if (!mustStop && waiter != null) {
+            waiter.interrupt();
+        }
+        mustStop = true;
+        notifyAll();
+    }
+
+    synchronized void restart() {
+        mustRestart = true;
+        notifyAll();
+    }
+
+    synchronized boolean mustStop() {
+        return mustStop;
+    }
+
+    /** Blocks until the next request, and returns false for a stop. */
+    synchronized boolean awaitRestart() throws InterruptedException {
+        while (!mustStop && !mustRestart) {
+            wait();
+        }
+        mustRestart = false;
+        return !mustStop;
+    }
+
+    /** A stop interrupts only these steps. JRaft would leave threads behind, and parts would not close. */
+    <T> T interruptibly(Wait<T> step) throws IOException, InterruptedException {
+        setWaiter(Thread.currentThread());
+        try {
+            return step.run();
+        } finally {
+            setWaiter(null); // the result or failure of an interrupted step proves nothing
+        }
+    }
+
+    private synchronized void setWaiter(@Nullable Thread thread) throws InterruptedException {
+        if (mustStop) {
+            Thread.interrupted();
+            throw new InterruptedException();
+        }
+        waiter = thread;
+    }
+}
