@@ -1,0 +1,5 @@
+/** Runs in the server's class loader, and cannot be loaded by another one. No API. */
+@NullMarked
+package io.trivet.junit.internal;
+
+import org.jspecify.annotations.NullMarked;
