@@ -12,6 +12,7 @@ import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.ClusterService.Health;
+import io.trivet.statemachine.command.Level;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
@@ -103,10 +104,14 @@ public final class Node implements AutoCloseable {
         return serving != null && serving.isLeader();
     }
 
-    /** Whether it serves, and knows that the cluster has a level. */
-    public boolean hasLevel(int level) {
+    /** Returns whether it knows that the cluster has the newest level. If not, a leader tries to raise it. */
+    public boolean tryNewestLevel() {
         ClusterService serving = cluster;
-        return serving != null && serving.hasLevel(level);
+        if (serving == null || serving.hasLevel(Level.NEWEST)) {
+            return serving != null;
+        }
+        serving.raiseLevel();
+        return false;
     }
 
     /** Why the node has not started, or stops by itself. */
@@ -125,6 +130,12 @@ public final class Node implements AutoCloseable {
      */
     public void stop() {
         control.stop();
+    }
+
+    /** The same without a transfer of the leadership, for when all members stop. */
+    public void stopWithCluster() {
+        control.transfersLeadership = false;
+        stop();
     }
 
     /** Stops and waits, for ten seconds at most once the node has started and unless its disk hangs. May be repeated. */

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes requests to stop or restart to the thread of a {@link Node}. Thread-safe. */
 final class NodeControl {
+    volatile boolean transfersLeadership = true;
     private boolean mustStop;
     private boolean mustRestart;
     private @Nullable Thread waiter;

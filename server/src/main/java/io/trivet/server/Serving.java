@@ -61,7 +61,7 @@ final class Serving {
     }
 
     /** The order is also that of a stop, backwards. */
-    ClusterService start(LogLevels logLevels) {
+    ClusterService start(LogLevels logLevels, NodeControl control) {
         HttpServer http = listeners.http;
         ExecutorService workers = listeners.workers;
         Retention retention = local.opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
@@ -128,7 +128,11 @@ final class Serving {
                 startMonitor(archive));
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
-        local.opened(raft::handOver); // the first thing that a stopping node does, while it still serves
+        local.opened(() -> {
+            if (control.transfersLeadership) {
+                raft.handOver(); // the first thing that a stopping node does, while it still serves
+            }
+        });
         local.opened(() -> closing.set(true));
         return cluster;
     }

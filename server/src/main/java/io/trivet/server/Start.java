@@ -161,7 +161,7 @@ final class Start {
         }
         recovered.metrics().registerAges(raft.log()::clusterMillis);
         raft.takeovers().restartBy(control::restart);
-        return new Serving(local.node(), local.listeners(), recovered.store(), raft).start(host.logLevels());
+        return new Serving(local.node(), local.listeners(), recovered.store(), raft).start(host.logLevels(), control);
     }
 
     private StoreOptions storeOptions(MemoryBudget memory) {

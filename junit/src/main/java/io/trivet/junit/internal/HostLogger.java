@@ -1,6 +1,7 @@
 package io.trivet.junit.internal;
 
 import java.util.List;
+import java.util.logging.Logger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
@@ -9,13 +10,13 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
-/** Passes a node's log to {@link System.Logger}. Its INFO lines are DEBUG there, so a test that passes prints little. */
+/** Passes a node's log to java.util.logging. Its INFO lines are FINE there, so a test that passes prints little. */
 public final class HostLogger extends LegacyAbstractLogger {
-    private final System.Logger host;
+    private final Logger host;
 
     private HostLogger(String name) {
         this.name = name;
-        this.host = System.getLogger(name);
+        this.host = Logger.getLogger(name);
     }
 
     /** Libraries log values and tokens, so they are silent. JRaft's storage is not, as its errors say why a node stops. */
@@ -29,12 +30,12 @@ public final class HostLogger extends LegacyAbstractLogger {
         }
     }
 
-    private static System.Logger.Level ofHost(Level level) {
+    private static java.util.logging.Level ofHost(Level level) {
         return switch (level) {
-            case ERROR -> System.Logger.Level.ERROR;
-            case WARN -> System.Logger.Level.WARNING;
-            case INFO -> System.Logger.Level.DEBUG;
-            case DEBUG, TRACE -> System.Logger.Level.TRACE;
+            case ERROR -> java.util.logging.Level.SEVERE;
+            case WARN -> java.util.logging.Level.WARNING;
+            case INFO -> java.util.logging.Level.FINE;
+            case DEBUG, TRACE -> java.util.logging.Level.FINEST;
         };
     }
 
@@ -75,6 +76,6 @@ public final class HostLogger extends LegacyAbstractLogger {
     @Override
     protected void handleNormalizedLoggingCall(
             Level level, Marker marker, String pattern, Object[] arguments, Throwable cause) {
-        host.log(ofHost(level), MessageFormatter.basicArrayFormat(pattern, arguments), cause);
+        host.logp(ofHost(level), name, null, MessageFormatter.basicArrayFormat(pattern, arguments), cause);
     }
 }

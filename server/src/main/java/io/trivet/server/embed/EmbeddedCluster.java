@@ -9,7 +9,6 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
-import io.trivet.statemachine.command.Level;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -111,11 +110,11 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Waits until all have the newest level too. Raising it takes a revision, so from then on only clients do. */
     public void awaitSettled() {
         awaitReady();
-        await(
-                "the newest level",
-                () -> nodes.values().stream()
-                                .anyMatch(node -> node.config().raft().holdLevel())
-                        || nodes.values().stream().allMatch(node -> node.hasLevel(Level.NEWEST)));
+        if (nodes.values().stream().noneMatch(node -> node.config().raft().holdLevel())) {
+            await(
+                    "the newest level",
+                    () -> nodes.values().stream().map(Node::tryNewestLevel).reduce(true, Boolean::logicalAnd));
+        }
     }
 
     /** @throws IllegalStateException after a minute, when a node has failed, or when the thread is interrupted */
@@ -148,7 +147,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Stops all nodes. They can be started again. */
     @Override
     public void close() {
-        nodes.values().forEach(Node::stop);
+        nodes.values().forEach(Node::stopWithCluster);
         nodes.keySet().forEach(this::stop);
     }
 }

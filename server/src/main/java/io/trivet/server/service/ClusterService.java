@@ -84,6 +84,11 @@ public final class ClusterService {
         return store.level() >= level;
     }
 
+    /** See {@link ClusterAdmin#raiseLevel}. */
+    public void raiseLevel() {
+        cluster.raiseLevel();
+    }
+
     public String nodeId() {
         return config.nodeId();
     }

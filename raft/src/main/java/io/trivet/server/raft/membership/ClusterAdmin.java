@@ -98,6 +98,13 @@ public final class ClusterAdmin {
         return members.nodeId(context.raftState().leader());
     }
 
+    /** Has a leader raise the level now if it can, and not at its next check. */
+    public void raiseLevel() {
+        if (context.leadership().isEstablished()) {
+            level.askAndRaise();
+        }
+    }
+
     /** Why other members did not answer this node's last requests; empty when they did. */
     public String troubles() {
         return context.transport().troubles(members.others(context.self()));

@@ -93,7 +93,7 @@ public final class ClusterLevel {
      * Asks the members, and raises the level if all understand a higher one. Callers that come meanwhile share the
      * result.
      */
-    private synchronized CompletableFuture<ClusterStatus> askAndRaise() {
+    synchronized CompletableFuture<ClusterStatus> askAndRaise() {
         if (running.isDone()) {
             running = members.ask().thenCompose(this::raise);
         }
