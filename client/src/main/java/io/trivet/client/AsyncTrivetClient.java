@@ -42,10 +42,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of {@link TrivetClient}, which has their description, without waiting for the answer.
+ * The calls of {@link TrivetClient} as futures, except {@code stream} and {@code lock}. That class describes them.
  *
  * <pre>{@code
- * client.async().get("config/db", o -> {}).thenAccept(db -> reload(db));
+ * client.async().get("config/db").thenAccept(db -> reload(db));
  * }</pre>
  *
  * <p>Futures fail with a {@link TrivetException}. Cancelling one ends its call; a write may have been done all the same. What depends on
@@ -66,6 +66,9 @@ public final class AsyncTrivetClient {
 
     /** A node ends a scan of its store after 60 s at the latest. */
     private static final Duration SCAN = Duration.ofSeconds(65);
+
+    /** In this time a node computes the digests of a very large store. */
+    private static final Duration DIGESTS = Duration.ofMinutes(10);
 
     private final Transport transport;
     private final Duration timeout;
@@ -96,6 +99,10 @@ public final class AsyncTrivetClient {
         return transport.send(call, answer -> result.apply(Json.body(done(answer))));
     }
 
+    public CompletableFuture<Optional<KeyValue>> get(String key) {
+        return get(key, o -> {});
+    }
+
     public CompletableFuture<Optional<KeyValue>> get(String key, Consumer<GetOptions> options) {
         GetOptions chosen = filled(new GetOptions(), options);
         Call call = new Call(Kind.READ, "GET", RECORDS + "/" + Json.path(key), chosen.timeoutOr(timeout));
@@ -110,8 +117,16 @@ public final class AsyncTrivetClient {
         });
     }
 
+    public CompletableFuture<Long> put(String key, String value) {
+        return put(key, value, o -> {});
+    }
+
     public CompletableFuture<Long> put(String key, String value, Consumer<WriteOptions> options) {
         return put(key, value.getBytes(StandardCharsets.UTF_8), TEXT, options);
+    }
+
+    public CompletableFuture<Long> put(String key, byte[] value) {
+        return put(key, value, o -> {});
     }
 
     public CompletableFuture<Long> put(String key, byte[] value, Consumer<WriteOptions> options) {
@@ -124,8 +139,16 @@ public final class AsyncTrivetClient {
         return transport.send(call, answer -> done(answer).number("ETag"));
     }
 
+    public CompletableFuture<String> append(String prefix, String value) {
+        return append(prefix, value, o -> {});
+    }
+
     public CompletableFuture<String> append(String prefix, String value, Consumer<WriteOptions> options) {
         return append(prefix, value.getBytes(StandardCharsets.UTF_8), TEXT, options);
+    }
+
+    public CompletableFuture<String> append(String prefix, byte[] value) {
+        return append(prefix, value, o -> {});
     }
 
     public CompletableFuture<String> append(String prefix, byte[] value, Consumer<WriteOptions> options) {
@@ -141,6 +164,10 @@ public final class AsyncTrivetClient {
         });
     }
 
+    public CompletableFuture<Boolean> delete(String key) {
+        return delete(key, o -> {});
+    }
+
     public CompletableFuture<Boolean> delete(String key, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options);
         return transport.send(
@@ -148,8 +175,16 @@ public final class AsyncTrivetClient {
                 answer -> done(answer).number("Kv-Deleted") > 0);
     }
 
+    public CompletableFuture<Long> delete(Range range) {
+        return delete(range, o -> {});
+    }
+
     public CompletableFuture<Long> delete(Range range, Consumer<WriteOptions> options) {
         return deleted(deletion(range, options));
+    }
+
+    public CompletableFuture<Long> deleteFirst(int records, Range range) {
+        return deleteFirst(records, range, o -> {});
     }
 
     public CompletableFuture<Long> deleteFirst(int records, Range range, Consumer<WriteOptions> options) {
@@ -180,11 +215,19 @@ public final class AsyncTrivetClient {
         return answer;
     }
 
+    public CompletableFuture<Page> list(Range range) {
+        return list(range, o -> {});
+    }
+
     public CompletableFuture<Page> list(Range range, Consumer<ListOptions> options) {
         return list(range, options, AsyncTrivetClient::page);
     }
 
     /** As {@code list}, for tools that copy records: the copy of a lock would have no owner. */
+    public CompletableFuture<Page.WithLocks> listWithLocks(Range range) {
+        return listWithLocks(range, o -> {});
+    }
+
     public CompletableFuture<Page.WithLocks> listWithLocks(Range range, Consumer<ListOptions> options) {
         return list(range, options, AsyncTrivetClient::pageWithLocks);
     }
@@ -242,16 +285,28 @@ public final class AsyncTrivetClient {
                 cursor == null ? null : limit + ":" + cursor);
     }
 
+    public CompletableFuture<Long> count(Range range) {
+        return count(range, o -> {});
+    }
+
     public CompletableFuture<Long> count(Range range, Consumer<ReadOptions<?>> options) {
         Call call = rangeRead(RECORDS, range, filled(new GetOptions(), options)).query("count_only", "true");
         return transport.send(
                 call, answer -> Json.body(ok(answer)).path("count").asLong());
     }
 
+    public CompletableFuture<TransactionResult> transact(Transaction transaction) {
+        return transact(transaction, o -> {});
+    }
+
     public CompletableFuture<TransactionResult> transact(Transaction transaction, Consumer<WriteOptions> options) {
         Call call =
                 write("POST", "/v1/txn", filled(new WriteOptions(), options)).body(transaction.json());
         return transport.send(call, answer -> new TransactionResult(transaction, Json.body(done(answer))));
+    }
+
+    public CompletableFuture<String> transact(byte[] json) {
+        return transact(json, o -> {});
     }
 
     public CompletableFuture<String> transact(byte[] json, Consumer<WriteOptions> options) {
@@ -261,6 +316,10 @@ public final class AsyncTrivetClient {
     }
 
     /** The future completes once no change is missed any more. */
+    public CompletableFuture<Watch> watch(Range range, Consumer<WatchEvent> listener) {
+        return watch(range, o -> {}, listener);
+    }
+
     public CompletableFuture<Watch> watch(Range range, Consumer<WatchOptions> options, Consumer<WatchEvent> listener) {
         return Watch.open(transport, range, filled(new WatchOptions(), options), timeout, listener);
     }
@@ -307,12 +366,28 @@ public final class AsyncTrivetClient {
     }
 
     /** Cancelling the future gives up the place in the queue. */
+    public CompletableFuture<Optional<Lock>> tryLock(String key, Duration wait) {
+        return tryLock(key, wait, o -> {});
+    }
+
     public CompletableFuture<Optional<Lock>> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
         return new LockRequest(transport, key, filled(new LockOptions(), options), wait, timeout).send();
     }
 
+    public CompletableFuture<LockList> locks(Range range) {
+        return locks(range, o -> {});
+    }
+
     public CompletableFuture<LockList> locks(Range range, Consumer<ListOptions> options) {
         return send(rangeRead(LOCKS, range, filled(new ListOptions(), options)), AdminJson::locks);
+    }
+
+    public CompletableFuture<StoreUsage> usage(String prefix) {
+        return usage(prefix, 2, 20);
+    }
+
+    public CompletableFuture<StoreUsage> usage(String prefix, int depth, int limit) {
+        return usage(prefix, depth, limit, o -> {});
     }
 
     public CompletableFuture<StoreUsage> usage(String prefix, int depth, int limit, Consumer<ReadOptions<?>> options) {
@@ -393,6 +468,10 @@ public final class AsyncTrivetClient {
     public CompletableFuture<List<NodeLoad>> clusterLoad() {
         Call call = reading(CLUSTER + "/load").withoutTimeoutParameter();
         return send(call, json -> AdminJson.all(json.path("nodes"), AdminJson::load));
+    }
+
+    public CompletableFuture<ClusterHistory> history() {
+        return history(Instant.EPOCH);
     }
 
     public CompletableFuture<ClusterHistory> history(Instant after) {
@@ -512,6 +591,10 @@ public final class AsyncTrivetClient {
     }
 
     /** The stream is written to by one thread at a time, and stays open. */
+    public CompletableFuture<Long> backup(OutputStream out) {
+        return backup(out, DIGESTS);
+    }
+
     public CompletableFuture<Long> backup(OutputStream out, Duration patience) {
         return backup(reading(SNAPSHOT), out, patience, answer -> answer.number("Kv-Revision"));
     }

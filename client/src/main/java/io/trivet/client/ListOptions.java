@@ -43,7 +43,7 @@ public final class ListOptions extends ReadOptions<ListOptions> {
         return this;
     }
 
-    /** With a prefix: keys that have this behind it stand together as one of the page's folders. */
+    /** With a prefix: groups the keys that have this delimiter after it into {@link Page#folders}. */
     public ListOptions delimiter(String text) {
         delimiter = text;
         return this;

@@ -39,6 +39,11 @@ public final class Operation<T> {
     }
 
     /** Writes a record of bytes; results in its revision. */
+    public static Operation<Long> put(String key, byte[] value) {
+        return put(key, value, o -> {});
+    }
+
+    /** The same with options. */
     public static Operation<Long> put(String key, byte[] value, Consumer<WriteOptions> options) {
         Operation<Long> put = put(key, options);
         Json.put(put.json, "value", value);
@@ -50,7 +55,12 @@ public final class Operation<T> {
                 new Operation<>("put", result -> result.path("mod_revision").asLong()), "key", key, options);
     }
 
-    /** Writes a record at a new key, which sorts behind those that were written before; results in the key. */
+    /** Writes a record at a new key, which sorts after those that were written before; results in the key. */
+    public static Operation<String> append(String prefix, String value) {
+        return append(prefix, value, o -> {});
+    }
+
+    /** The same with options. */
     public static Operation<String> append(String prefix, String value, Consumer<WriteOptions> options) {
         Operation<String> append = new Operation<>("append", result -> Json.key(result, "key"));
         append.json.put("value", value);
@@ -58,6 +68,11 @@ public final class Operation<T> {
     }
 
     /** The same with bytes. */
+    public static Operation<String> append(String prefix, byte[] value) {
+        return append(prefix, value, o -> {});
+    }
+
+    /** The same with options. */
     public static Operation<String> append(String prefix, byte[] value, Consumer<WriteOptions> options) {
         Operation<String> append = new Operation<>("append", result -> Json.key(result, "key"));
         Json.put(append.json, "value", value);
@@ -112,7 +127,12 @@ public final class Operation<T> {
         return get;
     }
 
-    /** Reads the first records of a range, 100 unless {@link ListOptions#limit} says otherwise; results in them. */
+    /** Reads the first 100 records of a range; results in them. */
+    public static Operation<List<KeyValue>> list(Range range) {
+        return list(range, o -> {});
+    }
+
+    /** The same with options. */
     public static Operation<List<KeyValue>> list(Range range, Consumer<ListOptions> options) {
         Operation<List<KeyValue>> list = new Operation<>("list", result -> Json.records(result.path("items")));
         range.forEach((name, bound) -> Json.put(list.json, name, bound));

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to read. Without options a read is linearizable: every write that was acknowledged before it is in the answer.
+ * How to read. Without options a read is linearizable: every write that was acknowledged before it is in the response.
  *
  * <pre>{@code
  * client.get("config/db", o -> o.stale().maxStaleness(Duration.ofSeconds(2)));
@@ -46,12 +46,12 @@ public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOp
         return self();
     }
 
-    /** The state at a past revision. It fails with the code {@code compacted} once that is forgotten. */
+    /** The state at a past revision. It fails with the code {@code compacted} once that revision is compacted. */
     public T revision(long revision) {
         return query("revision", String.valueOf(revision));
     }
 
-    /** How long the call may take, with all its repeats. */
+    /** How long the call may take, with all its retries. */
     public T timeout(Duration newTimeout) {
         timeout = newTimeout;
         return self();

@@ -41,14 +41,11 @@ import org.jspecify.annotations.Nullable;
  * cannot have a second one: reads, and writes with an idempotency key, which the client makes for each. What is still open then is an
  * {@link OutcomeUnknownException}; all other {@linkplain TrivetException failures} mean that nothing was changed.
  *
- * <p>Calls wait for their answer. A thread that is interrupted meanwhile gets an exception, and stays interrupted. {@link #async} has the
- * same calls for those who do not want to wait.
+ * <p>Calls block until the response arrives. A thread that is interrupted meanwhile gets an exception, and stays interrupted. {@link #async} has the
+ * calls as futures. A client runs 256 calls at once and queues 10,000; more fail.
  */
 public final class TrivetClient implements AutoCloseable {
     private static final Duration FOR_EVER = Duration.ofDays(365);
-
-    /** In this time a node computes the digests of a very large store. */
-    private static final Duration DIGESTS = Duration.ofMinutes(10);
 
     private final Transport transport;
     private final AsyncTrivetClient async;
@@ -89,6 +86,11 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /** The same with bytes. */
+    public long put(String key, byte[] value) {
+        return put(key, value, o -> {});
+    }
+
+    /** The same with options. */
     public long put(String key, byte[] value, Consumer<WriteOptions> options) {
         return write(async.put(key, value, options));
     }
@@ -98,10 +100,20 @@ public final class TrivetClient implements AutoCloseable {
      * written.
      */
     public String append(String prefix, String value) {
-        return write(async.append(prefix, value, o -> {}));
+        return write(async.append(prefix, value));
     }
 
-    /** The same with bytes, and perhaps for some time. */
+    /** The same with options. */
+    public String append(String prefix, String value, Consumer<WriteOptions> options) {
+        return write(async.append(prefix, value, options));
+    }
+
+    /** The same with bytes. */
+    public String append(String prefix, byte[] value) {
+        return append(prefix, value, o -> {});
+    }
+
+    /** The same with options. */
     public String append(String prefix, byte[] value, Consumer<WriteOptions> options) {
         return write(async.append(prefix, value, options));
     }
@@ -128,7 +140,12 @@ public final class TrivetClient implements AutoCloseable {
 
     /** Deletes so many records of a range, up to 100,000, from its start; returns how many there were. For ranges of any size. */
     public long deleteFirst(int records, Range range) {
-        return write(async.deleteFirst(records, range, o -> {}));
+        return write(async.deleteFirst(records, range));
+    }
+
+    /** The same with options. */
+    public long deleteFirst(int records, Range range, Consumer<WriteOptions> options) {
+        return write(async.deleteFirst(records, range, options));
     }
 
     /** The first page of a list, sorted by key. */
@@ -142,13 +159,18 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /**
-     * The next page, of the same revision. It fails with the code {@code compacted} once that is forgotten, after five minutes or later.
+     * The next page, of the same revision. It fails with the code {@code compacted} once that revision is compacted, after five minutes or later.
      */
     public Page next(Page page) {
         return read(async.next(page));
     }
 
     /** All records of a range, of one revision. They are fetched a page at a time, as they are used. */
+    public Stream<KeyValue> stream(Range range) {
+        return stream(range, o -> {});
+    }
+
+    /** The same with options. */
     public Stream<KeyValue> stream(Range range, Consumer<ListOptions> options) {
         return Stream.iterate(
                         Optional.of(list(range, options)),
@@ -177,9 +199,14 @@ public final class TrivetClient implements AutoCloseable {
         return write(async.transact(transaction, options));
     }
 
-    /** Sends one that is written in the JSON of the HTTP API, and returns the answer in that. */
+    /** Runs a transaction given in the HTTP API's JSON; returns the JSON response. */
     public String transact(byte[] json) {
-        return write(async.transact(json, o -> {}));
+        return write(async.transact(json));
+    }
+
+    /** The same with options. */
+    public String transact(byte[] json, Consumer<WriteOptions> options) {
+        return write(async.transact(json, options));
     }
 
     /** Delivers all changes from now on to a listener, in another thread, until the watch is closed. */
@@ -228,6 +255,11 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /** Waits for a lock for at most this time, which may be zero. Empty if another client still holds it. */
+    public Optional<Lock> tryLock(String key, Duration wait) {
+        return tryLock(key, wait, o -> {});
+    }
+
+    /** The same with options. */
     public Optional<Lock> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
         return write(async.tryLock(key, wait, options));
     }
@@ -244,15 +276,20 @@ public final class TrivetClient implements AutoCloseable {
 
     /** What fills the store: the 20 largest prefixes, of two levels after this one. The node scans all their keys, for up to a minute. */
     public StoreUsage usage(String prefix) {
-        return usage(prefix, 2, 20, o -> {});
+        return read(async.usage(prefix));
     }
 
     /**
-     * The same, also as a stale read. It cannot read a past revision.
+     * The same with another depth and limit.
      *
      * @param depth how many levels of prefixes, each up to the next slash: 0 to 20
      * @param limit how many prefixes in all: 1 to 200
      */
+    public StoreUsage usage(String prefix, int depth, int limit) {
+        return usage(prefix, depth, limit, o -> {});
+    }
+
+    /** The same, also as a stale read. It cannot read a past revision. */
     public StoreUsage usage(String prefix, int depth, int limit, Consumer<ReadOptions<?>> options) {
         return read(async.usage(prefix, depth, limit, options));
     }
@@ -319,7 +356,7 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /**
-     * Makes the members that answer a cluster of their own, after the majority is lost. Writes that only the lost members have are missing
+     * Makes the members that answer a cluster of their own, after the quorum is lost. Writes that only the lost members have are missing
      * there. It returns when that is decided, and the cluster serves a few seconds later. The same call again returns the same takeover.
      * After the code {@code not_settled}, call it again.
      *
@@ -341,7 +378,7 @@ public final class TrivetClient implements AutoCloseable {
 
     /** The metrics of all members and the leader changes of the last hour, as the node that responds has recorded them. */
     public ClusterHistory history() {
-        return history(Instant.EPOCH);
+        return read(async.history());
     }
 
     /** The same, but only after this time. */
@@ -413,7 +450,7 @@ public final class TrivetClient implements AutoCloseable {
      * none. The stream stays open.
      */
     public long backup(OutputStream out) {
-        return backup(out, DIGESTS);
+        return read(async.backup(out));
     }
 
     /** The same from a node that may say nothing for so long; it reads all of its data before it sends any. */

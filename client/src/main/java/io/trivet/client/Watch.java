@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * change.
  *
  * <pre>{@code
- * Watch watch = client.watch(Range.prefix("config/"), o -> {}, event -> System.out.println(event.changes()));
+ * Watch watch = client.watch(Range.prefix("config/"), event -> System.out.println(event.changes()));
  * watch.ended().join(); // until it is closed, or fails
  * }</pre>
  *

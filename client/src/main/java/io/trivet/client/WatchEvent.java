@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch tells. Without {@link WatchOptions#initial} every event is a {@link Kind#CHANGE}, all that one revision has changed.
+ * What a watch delivers. Without {@link WatchOptions#initial} every event is a {@link Kind#CHANGE}, all that one revision has changed.
  *
  * <pre>{@code
  * client.watch(Range.prefix("config/"), o -> o.initial(), event -> {
@@ -23,11 +23,11 @@ public record WatchEvent(Kind kind, long revision, List<Change> changes) {
 
     /** What the changes are. */
     public enum Kind {
-        /** Forget what you were told: the state follows, from its beginning. */
+        /** Discard earlier events: all existing records follow. */
         RESET,
         /** Some of the records that there are, sorted by key. */
         STATE,
-        /** That were all of them. */
+        /** All existing records have been delivered. */
         SYNCED,
         /** What a revision has changed, in order. */
         CHANGE
@@ -38,7 +38,7 @@ public record WatchEvent(Kind kind, long revision, List<Change> changes) {
         PUT,
         /** By a call, also of a lease or lock. */
         DELETE,
-        /** Its time was over. */
+        /** Its TTL expired. */
         EXPIRE
     }
 
@@ -46,7 +46,7 @@ public record WatchEvent(Kind kind, long revision, List<Change> changes) {
      * One record.
      *
      * @param current null when it is gone
-     * @param previous the record right before, if the watch was to tell; null if there was none
+     * @param previous the record right before, with {@link WatchOptions#previous}; null if there was none
      */
     public record Change(
             Type type,

@@ -91,7 +91,7 @@ public final class WriteOptions {
         return header(IDEMPOTENCY_KEY, key);
     }
 
-    /** How long the call may take, with all its repeats. */
+    /** How long the call may take, with all its retries. */
     public WriteOptions timeout(Duration newTimeout) {
         timeout = newTimeout;
         return this;

@@ -140,7 +140,7 @@ class LockTest {
     void when_aLockIsNotWantedAnyMore_then_evenAClosedClientReleasesIt() throws Exception {
         try (FakeNode node = new FakeNode(SILENCE, GRANTED)) {
             TrivetClient client = Clients.of(clock, TIMEOUT, node.uri());
-            var lock = client.async().tryLock("job", Duration.ZERO, o -> {});
+            var lock = client.async().tryLock("job", Duration.ZERO);
             Poll.until(() -> node.waiting() > 0);
             lock.cancel(false);
             client.close();
@@ -154,7 +154,7 @@ class LockTest {
                 TrivetClient client = TrivetClient.builder(node.uri().toString())
                         .repeats(false)
                         .build()) {
-            assertThrows(OutcomeUnknownException.class, () -> client.tryLock("job", Duration.ZERO, o -> {}));
+            assertThrows(OutcomeUnknownException.class, () -> client.tryLock("job", Duration.ZERO));
             assertGivenBack(node);
         }
     }
@@ -168,7 +168,7 @@ class LockTest {
                         .timeout(Duration.ofHours(1))
                         .token(() -> requests.incrementAndGet() == 1 ? "no\nheader" : "")
                         .build()) {
-            assertTrue(client.async().tryLock("job", Duration.ZERO, o -> {}).isCompletedExceptionally());
+            assertTrue(client.async().tryLock("job", Duration.ZERO).isCompletedExceptionally());
             assertEquals(2, requests.get());
         }
     }
@@ -216,7 +216,7 @@ class LockTest {
         try (FakeNode node = new FakeNode(GRANTED, SILENCE)) {
             TrivetClient client = Clients.of(TIMEOUT, node.uri());
             Lock lock = client.lock("job");
-            var pending = client.async().put("a", "1", o -> {});
+            var pending = client.async().put("a", "1");
             node.take();
             node.take();
             client.close();

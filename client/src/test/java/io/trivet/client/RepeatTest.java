@@ -117,7 +117,7 @@ class RepeatTest {
                     assertEquals(TrivetException.class, e.getClass(), e.getMessage());
                 }
                 TrivetClient closed = client(node);
-                CompletableFuture<Long> put = closed.async().put("a", "1", o -> {});
+                CompletableFuture<Long> put = closed.async().put("a", "1");
                 closed.close();
                 ExecutionException e = assertThrows(ExecutionException.class, put::get);
                 assertEquals(TrivetException.class, e.getCause().getClass(), e.getMessage());
@@ -132,7 +132,7 @@ class RepeatTest {
         FakeNode dying = new FakeNode(node.getPort(), CLOSE);
         try (TrivetClient client =
                 TrivetClient.builder(node.toString()).failFast().build()) {
-            CompletableFuture<Long> put = client.async().put("a", "1", o -> {});
+            CompletableFuture<Long> put = client.async().put("a", "1");
             String key = dying.take().headers().get("idempotency-key");
             dying.close();
             assertThrows(TimeoutException.class, () -> put.get(500, TimeUnit.MILLISECONDS));

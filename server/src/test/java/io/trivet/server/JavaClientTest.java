@@ -174,7 +174,7 @@ class JavaClientTest {
     @Test
     void when_aTransactionIsDone_then_eachOperationHasItsResult() {
         Operation<Long> put = Operation.put("txn/a", "1", o -> o.ttl(Duration.ofHours(1)));
-        Operation<String> append = Operation.append("txn/b/", "2", o -> {});
+        Operation<String> append = Operation.append("txn/b/", "2");
         Operation<Long> add = Operation.add("txn/n", 7);
         Operation<List<KeyValue>> list =
                 Operation.list(Range.prefix("txn/"), o -> o.reverse().limit(1));
@@ -291,7 +291,7 @@ class JavaClientTest {
             if (!lock.cancel(false)) {
                 lock.join().orElseThrow().close();
             }
-            client.tryLock(key, Duration.ofSeconds(30), o -> {}).orElseThrow().close();
+            client.tryLock(key, Duration.ofSeconds(30)).orElseThrow().close();
         }
     }
 
@@ -299,7 +299,7 @@ class JavaClientTest {
     void when_aLockIsHeld_then_othersWaitForIt_andWritesCanDependOnIt() {
         Lock lock = client.lock("locks/a", o -> o.value("ann").ttl(Duration.ofSeconds(10)));
         assertEquals("ann", client.get("locks/a").orElseThrow().text());
-        assertEquals(Optional.empty(), client.tryLock("locks/a", Duration.ZERO, o -> {}));
+        assertEquals(Optional.empty(), client.tryLock("locks/a", Duration.ZERO));
         CompletableFuture<Optional<Lock>> next =
                 client.async().tryLock("locks/a", Duration.ofMinutes(5), o -> o.value("bob"));
         client.put("locks/done", "by ann", o -> o.whileHeld("locks/a", lock.token()));
