@@ -48,80 +48,44 @@
     <surefire.timeout>1200</surefire.timeout>
     <failsafe.timeout>1200</failsafe.timeout>
 
-    <jraft.version>1.4.1</jraft.version>
-    <undertow.version>2.4.4.Final</undertow.version>
-    <jackson.version>2.22.4</jackson.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <bcrypt.version>0.10.2</bcrypt.version>
     <aws-sdk.version>2.61.7</aws-sdk.version>
     <jagged.version>1.0.0</jagged.version>
-    <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>6.1.3</junit.version>
-    <archunit.version>1.5.0</archunit.version>
     <byte-buddy.version>1.18.14</byte-buddy.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <commons-math.version>3.6.1</commons-math.version>
     <jmh.version>1.37</jmh.version>
-    <!-- They check openapi.json. -->
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <vertx-openapi.version>5.2.3</vertx-openapi.version>
     <jcstress.version>0.16</jcstress.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <!-- What bench compares with. -->
-    <jetcd.version>0.8.7</jetcd.version>
-    <grpc.version>1.85.1</grpc.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
-    <snappy.version>1.1.10.8</snappy.version>
-    <!-- Newer parts than jraft-core and bolt ask for; docs/decisions/0002-dependency-overrides.md says why. -->
-    <netty.version>4.1.137.Final</netty.version>
-    <disruptor.version>3.4.4</disruptor.version>
-    <jna.version>5.19.1</jna.version>
-    <jctools.version>4.0.7</jctools.version>
     <protobuf.version>3.25.9</protobuf.version>
-    <gson.version>2.14.0</gson.version>
-    <metrics.version>4.2.40</metrics.version>
-    <micrometer.version>1.17.0</micrometer.version>
-    <guava.version>33.8.0-jre</guava.version>
-    <commons-io.version>2.22.0</commons-io.version>
-    <elytron.version>2.9.4.Final</elytron.version>
-    <jboss-logging.version>3.6.2.Final</jboss-logging.version>
-
     <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
 
+  <!-- Some of these override what jraft-core asks for; see docs/decisions/0002-dependency-overrides.md. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
+        <version>6.1.3</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
+        <version>4.1.137.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
+        <version>1.85.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
+        <version>2.22.4</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -172,45 +136,29 @@
         <scope>test</scope>
       </dependency>
       <dependency>
-        <groupId>com.alipay.sofa</groupId>
-        <artifactId>jraft-core</artifactId>
-        <version>${jraft.version}</version>
-        <exclusions>
-          <!-- For bolt, JRaft's own transport, which is not used; JRaft wants one class of it. -->
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-all</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.alipay.sofa</groupId>
-            <artifactId>hessian</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
+        <version>5.19.1</version>
       </dependency>
       <dependency>
         <groupId>io.undertow</groupId>
         <artifactId>undertow-core</artifactId>
-        <version>${undertow.version}</version>
+        <version>2.4.4.Final</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
-        <version>${rocksdb.version}</version>
+        <version>11.8.1</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
-        <version>${snakeyaml.version}</version>
+        <version>2.5</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
-        <version>${bcrypt.version}</version>
+        <version>0.10.2</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
@@ -221,10 +169,6 @@
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>netty-nio-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache-client</artifactId>
           </exclusion>
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
@@ -246,27 +190,10 @@
         <artifactId>sts</artifactId>
         <version>${aws-sdk.version}</version>
         <exclusions>
-          <!-- The JDK's HTTP client is used. -->
+          <!-- s3 brings all that it needs. -->
           <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>netty-nio-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache5-client</artifactId>
-          </exclusion>
-          <!-- No call of the archive is an event stream. -->
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>http-auth-aws-eventstream</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>eventstream</artifactId>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -283,7 +210,7 @@
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
-        <version>${picocli.version}</version>
+        <version>4.7.7</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -291,39 +218,29 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-simple</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>${logback.version}</version>
+        <version>1.5.38</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
-        <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>${micrometer.version}</version>
+        <version>1.0.1</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
-        <version>${archunit.version}</version>
+        <version>1.5.0</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>${json-schema-validator.version}</version>
+        <version>2.0.8</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-openapi</artifactId>
-        <version>${vertx-openapi.version}</version>
+        <version>5.2.3</version>
         <exclusions>
           <!-- Only the official schemas are wanted, which are files in it. -->
           <exclusion>
@@ -340,12 +257,12 @@
       <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
-        <version>${hdrhistogram.version}</version>
+        <version>2.2.2</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-math3</artifactId>
-        <version>${commons-math.version}</version>
+        <version>3.6.1</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -353,53 +270,19 @@
         <version>${jmh.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.openjdk.jcstress</groupId>
-        <artifactId>jcstress-core</artifactId>
-        <version>${jcstress.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp</artifactId>
-        <version>${japicmp.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-grpc</artifactId>
-        <version>${jetcd.version}</version>
-        <exclusions>
-          <!-- Another set of stubs in the same JAR needs it, and another Netty with it. -->
-          <exclusion>
-            <groupId>io.vertx</groupId>
-            <artifactId>vertx-grpc</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.zookeeper</groupId>
-        <artifactId>zookeeper</artifactId>
-        <version>${zookeeper.version}</version>
-        <exclusions>
-          <!-- For TLS, on five platforms. -->
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.xerial.snappy</groupId>
-        <artifactId>snappy-java</artifactId>
-        <version>${snappy.version}</version>
+        <version>0.27.0</version>
       </dependency>
       <dependency>
         <groupId>com.lmax</groupId>
         <artifactId>disruptor</artifactId>
-        <version>${disruptor.version}</version>
+        <version>3.4.4</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
         <artifactId>jctools-core</artifactId>
-        <version>${jctools.version}</version>
+        <version>4.0.7</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -425,17 +308,17 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>${gson.version}</version>
+        <version>2.14.0</version>
       </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
-        <version>${metrics.version}</version>
+        <version>4.2.40</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -445,24 +328,12 @@
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>${commons-io.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.wildfly.security</groupId>
-        <artifactId>wildfly-elytron-x500-cert</artifactId>
-        <version>${elytron.version}</version>
-        <exclusions>
-          <!-- XNIO brings one that does, and that has no further libraries. -->
-          <exclusion>
-            <groupId>org.wildfly.common</groupId>
-            <artifactId>wildfly-common</artifactId>
-          </exclusion>
-        </exclusions>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.jboss.logging</groupId>
         <artifactId>jboss-logging</artifactId>
-        <version>${jboss-logging.version}</version>
+        <version>3.6.2.Final</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -628,7 +499,7 @@
         <configuration>
           <java>
             <palantirJavaFormat>
-              <version>${palantir-java-format.version}</version>
+              <version>2.103.0</version>
             </palantirJavaFormat>
             <removeUnusedImports/>
             <formatAnnotations/>
@@ -693,7 +564,7 @@
                 <path>
                   <groupId>com.uber.nullaway</groupId>
                   <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
+                  <version>0.14.3</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>
@@ -770,6 +641,8 @@
                 <configuration>
                   <skip>${unpublished}</skip>
                   <excludePackageNames>io.trivet.client.http</excludePackageNames>
+                  <use>false</use>
+                  <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                 </configuration>
               </execution>
             </executions>

@@ -14,7 +14,6 @@
     <dependency>
       <groupId>io.trivet</groupId>
       <artifactId>trivet-torture</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -51,6 +50,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
+      <version>${slf4j.version}</version>
       <scope>runtime</scope>
     </dependency>
     <!-- ZooKeeper's server needs these two and does not bring them. -->
@@ -62,6 +62,7 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
+      <version>1.1.10.8</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -71,6 +72,14 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
+      <version>0.8.7</version>
+      <exclusions>
+        <!-- Another set of stubs in the same JAR needs it, and another Netty with it. -->
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-grpc</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -79,6 +88,14 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
+      <version>3.9.5</version>
+      <exclusions>
+        <!-- For TLS, on five platforms. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>

@@ -19,6 +19,14 @@
     <dependency>
       <groupId>org.wildfly.security</groupId>
       <artifactId>wildfly-elytron-x500-cert</artifactId>
+      <version>2.9.4.Final</version>
+      <exclusions>
+        <!-- XNIO brings one that does, and that has no further libraries. -->
+        <exclusion>
+          <groupId>org.wildfly.common</groupId>
+          <artifactId>wildfly-common</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
@@ -27,6 +35,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>1.17.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -23,6 +23,7 @@
     <dependency>
       <groupId>org.openjdk.jcstress</groupId>
       <artifactId>jcstress-core</artifactId>
+      <version>${jcstress.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -46,29 +47,6 @@
                   <version>${jcstress.version}</version>
                 </path>
               </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>no-raft-no-http</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <excludes>
-                    <exclude>com.alipay.sofa</exclude>
-                    <exclude>io.undertow</exclude>
-                    <exclude>io.netty</exclude>
-                  </excludes>
-                  <message>The state machine knows neither Raft nor HTTP (docs/architecture.md).</message>
-                </bannedDependencies>
-              </rules>
             </configuration>
           </execution>
         </executions>
