@@ -35,7 +35,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>1.17.0</version>
+      <version>1.18.1</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
