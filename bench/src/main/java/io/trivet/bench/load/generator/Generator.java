@@ -2,7 +2,8 @@ package io.trivet.bench.load.generator;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -21,7 +22,8 @@ public final class Generator implements AutoCloseable {
 
     private static final Duration UNLIMITED = Duration.ofDays(1);
 
-    private final EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("load", true));
+    private final EventLoopGroup group =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("load", true), EpollIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final Ledger ledger;
     private final List<Client> clients = new ArrayList<>();

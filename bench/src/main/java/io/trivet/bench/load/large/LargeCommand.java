@@ -2,7 +2,8 @@ package io.trivet.bench.load.large;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.load.large.LargeStore.Figures;
@@ -105,7 +106,8 @@ public final class LargeCommand extends Measurement {
         }
         Files.createDirectories(report());
         out.println(describe());
-        EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("load", true));
+        EventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("load", true), EpollIoHandler.newFactory());
         try {
             EventLoop loop = group.next();
             enter(endpoints.isEmpty() ? TrivetCluster.start(report(), false) : new TrivetEndpoints(endpoints), loop);

@@ -1,7 +1,8 @@
 package io.trivet.bench.load.pair;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,8 @@ final class Round implements AutoCloseable {
     /** From this share of a cluster's CPU time on, its JIT compilers delay the requests of all clusters. */
     private static final double BUSY_COMPILERS = 0.2;
 
-    private final EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("pair", true));
+    private final EventLoopGroup group =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("pair", true), EpollIoHandler.newFactory());
     private final Map<Integer, Cluster> clusters = new ConcurrentSkipListMap<>();
     private final Random random = new Random();
 

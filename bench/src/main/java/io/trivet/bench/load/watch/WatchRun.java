@@ -2,7 +2,8 @@ package io.trivet.bench.load.watch;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trivet.bench.load.generator.Keyspace;
 import java.time.Duration;
@@ -27,7 +28,8 @@ final class WatchRun implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long AHEAD = 64;
 
-    private final EventLoopGroup group = new EpollEventLoopGroup(1, new DefaultThreadFactory("watch", true));
+    private final EventLoopGroup group =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("watch", true), EpollIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final List<Watcher> watchers = new ArrayList<>();
     private final Writers writers;

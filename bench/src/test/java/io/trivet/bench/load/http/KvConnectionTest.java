@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Entry;
@@ -39,7 +40,7 @@ class KvConnectionTest {
     private static final Pattern LENGTH = Pattern.compile("Content-Length: ([0-9]+)");
     private static final byte[] VALUE = "value".getBytes(StandardCharsets.US_ASCII);
 
-    private final EventLoopGroup loops = new EpollEventLoopGroup(1);
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
