@@ -54,7 +54,7 @@
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <jmh.version>1.37</jmh.version>
     <jcstress.version>0.16</jcstress.version>
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <errorprone.version>2.52.0</errorprone.version>
   </properties>
 
@@ -298,10 +298,6 @@
           <exclusion>
             <groupId>com.google.code.findbugs</groupId>
             <artifactId>jsr305</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.j2objc</groupId>
-            <artifactId>j2objc-annotations</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

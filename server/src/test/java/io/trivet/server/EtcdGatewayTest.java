@@ -351,6 +351,12 @@ class EtcdGatewayTest {
     }
 
     @Test
+    void when_aKeyIsNotBase64_then_theErrorSaysSo() throws Exception {
+        assertTrue(send("kv/range", "{'key':'hello'}").body().contains("written in base64"));
+        assertFalse(send("kv/range", "{'limit':'many'}").body().contains("base64"));
+    }
+
+    @Test
     void when_clientsAskForTheVersion_then_itHasDigitsAndDotsOnly() throws Exception {
         JsonNode version = JSON.readTree(node.send("GET", "/version", "").body());
         assertTrue(version.path("etcdserver").asText().matches("3\\.5\\.[0-9]+"), version.toString());

@@ -48,8 +48,8 @@ public final class GatewayJson {
         } catch (JsonProcessingException e) {
             throw malformed(e.getOriginalMessage());
         } catch (InvalidProtocolBufferException e) {
-            // The parser passes on what the classes say that it uses, with their names.
-            boolean isOfBase64 = String.valueOf(e.getMessage()).contains("BaseEncoding");
+            // The base64 decoder throws exactly this class; a malformed number throws a subclass.
+            boolean isOfBase64 = e.getCause() != null && e.getCause().getClass() == IllegalArgumentException.class;
             throw malformed(isOfBase64 ? "keys and values are written in base64" : e.getMessage());
         } catch (IOException e) {
             throw malformed(String.valueOf(e.getMessage()));
