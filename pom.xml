@@ -40,6 +40,8 @@
     <excludedGroups>any()</excludedGroups>
     <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${short-lived} ${test.compiler} -Duser.language=en -Duser.country=US ${test.options}</argLine>
     <test.options/>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <skipITs>${skipTests}</skipITs>
     <!-- For a JVM that lives for seconds. -->
     <short-lived>-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short-lived>
     <!-- The second compiler pays only in long tests, so .ci/run clears this for the third tier. -->
