@@ -638,7 +638,7 @@
                 <phase>deploy</phase>
                 <configuration>
                   <skip>${unpublished}</skip>
-                  <excludePackageNames>io.trivet.client.http</excludePackageNames>
+                  <excludePackageNames>io.trivet.client.http,io.trivet.junit.internal</excludePackageNames>
                   <use>false</use>
                   <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                 </configuration>
