@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # root, name, failed, runs_others and trivet_exported
+# shellcheck shell=bash disable=SC2154  # root, name, failed and trivet_exported
 # How bin/trivet runs its JVM, so that scripts can trust standard output and the exit code. Launcher.java is the other side.
 #
 # A JVM prints logs, thread dumps and crash reports to descriptor 1. So that becomes standard error, and data gets another one.
@@ -53,13 +53,14 @@ run_beside() {
   jvm=$!
   # shellcheck disable=SC2064  # this signal and this process
   {
-    # Bash may lose the JVM's code if a trap comes just as it exits. So only a lock's command gets the frequent SIGWINCH.
-    for signal in HUP QUIT TERM USR1 USR2 ALRM ${runs_others:+WINCH}; do
+    for signal in HUP QUIT TERM USR1 USR2 ALRM; do
       trap "kill -s $signal $jvm || true" "$signal"
     done
-    if [ -n "$runs_others" ]; then # a JVM keeps SIGQUIT for itself
+    if is wrapper; then # a JVM keeps SIGQUIT for itself
       trap "quit=yes; kill -s VTALRM $jvm || true" QUIT
       trap "interrupted=yes; kill -s INT $jvm || true" INT
+      # Bash may lose the JVM's code if a trap comes just as it exits. So only a lock's command gets the frequent SIGWINCH.
+      trap "kill -s WINCH $jvm || true" WINCH
     else # for any bash
       trap "interrupted=yes; kill -s TERM $jvm || true" INT
     fi
@@ -70,7 +71,7 @@ run_beside() {
     trap '' HUP INT QUIT TERM USR1 USR2 ALRM WINCH
     [ "$code" -le 128 ] || wait_for "$jvm"
   } 2> /dev/null
-  if [ -z "$runs_others" ] && [ "$code$interrupted" = 143yes ]; then code=130; fi
+  if ! is wrapper && [ "$code$interrupted" = 143yes ]; then code=130; fi
   [ "$code$quit" != $((128 + 26))yes ] || code=$((128 + 3)) # SIGVTALRM has ended it in place of SIGQUIT
   if [ "$code" -eq 1 ] && read -r -u "$free"; then code=''; fi
 }
