@@ -1,12 +1,10 @@
 package io.trivet.server.cli;
 
-import io.trivet.client.TrivetClient;
-import io.trivet.client.TrivetException;
 import io.trivet.server.Version;
 import io.trivet.server.backup.BackupException;
+import io.trivet.server.backup.ClusterBackup;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.FolderTarget;
-import io.trivet.server.backup.NodeBackup;
 import io.trivet.server.backup.OldBackups;
 import io.trivet.server.backup.Source;
 import io.trivet.server.backup.StoppedNode;
@@ -21,17 +19,10 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileOutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -51,7 +42,6 @@ import picocli.CommandLine.Parameters;
                     + "modified. Use this for disaster recovery after a permanent loss of quorum."
         })
 final class SaveCommand extends ClusterCommand {
-    private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String STANDARD_OUTPUT = "-";
 
     @Parameters(
@@ -103,21 +93,14 @@ final class SaveCommand extends ClusterCommand {
         Main.logOnlyWarnings();
         checkOptions();
         if (file.toString().equals(STANDARD_OUTPUT)) {
-            StreamTarget pipe = new StreamTarget(new FileOutputStream(Launcher.output()));
-            fromFirstNode(
-                    node -> {
-                        pipe.save(node);
-                        return pipe;
-                    },
-                    pipe::hasBegun);
+            cluster().writeTo(new StreamTarget(new FileOutputStream(Launcher.output())));
             return;
         }
         if (keep != null && Files.notExists(file)) {
             warn("there is no directory " + file + " yet, and it is made; is the disk for backups mounted?");
         }
         Target target = keep == null ? new FileTarget(file, force) : new FolderTarget(file, Clock.systemUTC());
-        Saved saved =
-                dataDir == null ? fromFirstNode(node -> save(target, node), () -> false) : fromFolder(target, dataDir);
+        Saved saved = dataDir == null ? cluster().save(node -> save(target, node)) : fromFolder(target, dataDir);
         print(saved);
         if (keep != null) {
             OldBackups.delete(saved, keep, new Rotation());
@@ -149,17 +132,6 @@ final class SaveCommand extends ClusterCommand {
                 saved.backup().digest());
     }
 
-    /** To standard error, as the backup itself may go to standard output. */
-    private void printAge(URI node, Optional<Duration> age) {
-        if (age.isPresent()) {
-            double seconds = age.get().toMillis() / 1000.0;
-            warn(String.format(Locale.ROOT, "the backup of %s may lack the writes of the last %.1f s", node, seconds));
-        } else {
-            warn(node + " has had no leader since its start, so its backup may lack any number of writes;"
-                    + " compare its revision with that of the others");
-        }
-    }
-
     private void checkOptions() {
         if (dataDir != null && endpoints.areGiven()) {
             throw misuse("--data-dir goes neither with --endpoint nor with --config");
@@ -175,46 +147,8 @@ final class SaveCommand extends ClusterCommand {
         }
     }
 
-    private interface Attempt<T> {
-        T from(Source node) throws BackupException;
-    }
-
-    /** @param isFinal whether no other node may be asked after a failure */
-    private <T> T fromFirstNode(Attempt<T> attempt, BooleanSupplier isFinal)
-            throws BackupException, ConfigException, InterruptedException {
-        List<URI> asked = endpoints.all();
-        long begun = System.nanoTime();
-        while (true) {
-            List<URI> busy = new ArrayList<>();
-            BackupException last = null;
-            for (URI node : asked) {
-                if (last != null && !isBusy(last)) {
-                    warn(last.getMessage() + "; asking the next node");
-                }
-                try (TrivetClient client = endpoints.connectTo(node)) {
-                    return attempt.from(
-                            new NodeBackup(node, client, patience, isStale ? age -> printAge(node, age) : null));
-                } catch (BackupException e) {
-                    if (e.kind() != BackupException.Kind.NODE || isFinal.getAsBoolean()) {
-                        throw e;
-                    } else if (isBusy(e)) {
-                        busy.add(node);
-                    }
-                    last = e;
-                }
-            }
-            if (busy.isEmpty() || System.nanoTime() - begun > patience.toNanos()) {
-                throw Objects.requireNonNull(last);
-            }
-            Thread.sleep(PAUSE.toMillis());
-            asked = busy;
-        }
-    }
-
-    /** Whether the node makes another backup at the moment; it makes one at a time. */
-    private static boolean isBusy(BackupException failure) {
-        return failure.getCause() instanceof TrivetException refusal
-                && refusal.code().equals("backup_running");
+    private ClusterBackup cluster() throws ConfigException {
+        return new ClusterBackup(endpoints.all(), endpoints::connectTo, patience, isStale, this::warn);
     }
 
     private Saved fromFolder(Target target, Path folder) throws BackupException {

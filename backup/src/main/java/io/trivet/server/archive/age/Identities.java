@@ -33,7 +33,7 @@ public final class Identities {
      *
      * @throws IllegalArgumentException when a file is not one of {@code age-keygen}; the message is for the operator
      */
-    public static Identities read(List<Path> files) {
+    public static Identities read(List<Path> files, InputStream standardInput) {
         List<RecipientStanzaReader> keys = new ArrayList<>();
         for (Path file : files) {
             String name = file.toString();
@@ -44,16 +44,16 @@ public final class Identities {
                 throw new IllegalArgumentException("the identity is a public key; give the file with its private key");
             }
             String subject = name.equals("-") ? "the identity on standard input" : "the identity file " + name;
-            keys.addAll(parse(text(file, subject), subject));
+            keys.addAll(parse(text(file, standardInput, subject), subject));
         }
         return new Identities(List.copyOf(keys));
     }
 
     /** Reads from a channel, because the streams of some JDKs seek, which fails for a pipe. */
-    private static String text(Path file, String subject) {
+    private static String text(Path file, InputStream standardInput, String subject) {
         ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES + 1);
         try (ReadableByteChannel in =
-                file.toString().equals("-") ? Channels.newChannel(System.in) : Files.newByteChannel(file)) {
+                file.toString().equals("-") ? Channels.newChannel(standardInput) : Files.newByteChannel(file)) {
             while (in.read(bytes) >= 0) {
                 if (!bytes.hasRemaining()) {
                     throw new IllegalArgumentException(subject + " is larger than 1 MiB, so it is not from age-keygen");

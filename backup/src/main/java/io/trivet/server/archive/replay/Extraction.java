@@ -39,7 +39,14 @@ public final class Extraction {
      * @param bump for a restore, so that it begins above every archived revision
      * @param mayMove whether the goal is the last archived revision, whose last state changes with entries that make no revision
      */
-    public record Result(Saved saved, TimelineId timeline, Instant time, long bump, boolean mayMove) {}
+    public record Result(Saved saved, TimelineId timeline, Instant time, long bump, boolean mayMove) {
+        private static final long BUMP_UNIT = 1_000_000_000;
+
+        /** Members list the archive at different times. They agree on this bump, although the archive grows. */
+        public long roundedBump() {
+            return (bump + BUMP_UNIT - 1) / BUMP_UNIT * BUMP_UNIT;
+        }
+    }
 
     private final Session session;
     private final Goal goal;

@@ -2,11 +2,18 @@ package io.trivet.server.archive.run;
 
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.bucket.Bucket;
+import io.trivet.server.archive.bucket.BucketException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +52,21 @@ public final class Archiver {
                 new Loop("report", this::report, REPORT_EVERY, clocks, crash));
     }
 
+    /** A mistake in the URL or the credentials fails at once. A target that is down is waited for. */
+    public static void requireAccess(Bucket bucket) throws IOException {
+        try {
+            bucket.list("", item -> {
+                throw new CancellationException(); // one is enough
+            });
+        } catch (CancellationException e) {
+            return;
+        } catch (BucketException e) {
+            if (e.kind() != BucketException.Kind.UNAVAILABLE) {
+                throw e;
+            }
+        }
+    }
+
     /** Returns what fails if the archiver meets a fault of its own. Faults of nodes, disks and the bucket are waited out. */
     public CompletableFuture<Void> start() {
         loops().forEach(Loop::start);
@@ -70,8 +92,21 @@ public final class Archiver {
         return REPORT_EVERY;
     }
 
-    /** Uploads the rest of the log if it can. A node or a bucket that hangs prolongs this, so the caller limits the time. */
-    public void stop() throws InterruptedException {
+    /** Uploads the rest of the log if it can. A node or a bucket that hangs is left behind after the timeout. */
+    public void stop(Duration timeout) {
+        FutureTask<@Nullable Void> stopping = new FutureTask<>(() -> {
+            stop();
+            return null;
+        });
+        new Thread(stopping, "trivet-last-upload").start();
+        try {
+            stopping.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | InterruptedException e) {
+            LOG.warn("the last writes may not be archived: {}", e.toString());
+        }
+    }
+
+    void stop() throws InterruptedException {
         for (Loop loop : others) {
             loop.stop(Duration.ZERO);
         }

@@ -85,7 +85,7 @@ class AgeTest {
         Path identity = folder.resolve("generated.txt");
         run("age-keygen", "-o", identity.toString());
         String recipient = new String(run("age-keygen", "-y", identity.toString()), UTF_8);
-        Identities identities = Identities.read(List.of(identity));
+        Identities identities = read(identity);
         Path file = folder.resolve("file");
         for (int size : SIZES) {
             Files.write(file, encrypt(size, other.recipient, recipient));
@@ -101,7 +101,7 @@ class AgeTest {
         Path pipe = folder.resolve("pipe");
         run("mkfifo", pipe.toString());
         Process writer = new ProcessBuilder("sh", "-c", "echo \"$0\" > \"$1\"", key.secret, pipe.toString()).start();
-        assertArrayEquals(plain(9), decrypt(Identities.read(List.of(pipe)), encrypt(9, key.recipient)));
+        assertArrayEquals(plain(9), decrypt(read(pipe), encrypt(9, key.recipient)));
         assertEquals(0, writer.waitFor());
     }
 
@@ -220,7 +220,7 @@ class AgeTest {
                 "\uFEFF# created: today\r\n\r\n  # a comment\r\n\t" + key.secret.toLowerCase(Locale.ROOT) + " \r\n";
         assertArrayEquals(plain(5), decrypt(identities(text), bytes));
         Path wide = Files.writeString(folder.resolve("wide.txt"), text, UTF_16LE);
-        assertArrayEquals(plain(5), decrypt(Identities.read(List.of(wide)), bytes));
+        assertArrayEquals(plain(5), decrypt(read(wide), bytes));
     }
 
     @Test
@@ -254,11 +254,11 @@ class AgeTest {
         assertRefused("post-quantum", () -> identities("AGE-SECRET-KEY-PQ-1QQQQ"));
         assertRefused("passphrase", () -> identities("age-encryption.org/v1\n-> scrypt"));
         assertRefused("passphrase", () -> identities("-----BEGIN AGE ENCRYPTED FILE-----\n"));
-        assertRefused("larger than 1 MiB", () -> Identities.read(List.of(Path.of("/dev/zero"))));
-        assertRefused("no such file", () -> Identities.read(List.of(folder.resolve("missing"))));
-        assertRefused("cannot read", () -> Identities.read(List.of(folder)));
-        assertRefused("is a private key", () -> Identities.read(List.of(Path.of(key.secret))));
-        assertRefused("is a public key", () -> Identities.read(List.of(Path.of(key.recipient))));
+        assertRefused("larger than 1 MiB", () -> read(Path.of("/dev/zero")));
+        assertRefused("no such file", () -> read(folder.resolve("missing")));
+        assertRefused("cannot read", () -> read(folder));
+        assertRefused("is a private key", () -> read(Path.of(key.secret)));
+        assertRefused("is a public key", () -> read(Path.of(key.recipient)));
     }
 
     private void assertRecipient(String cause, String text) {
@@ -272,7 +272,7 @@ class AgeTest {
     }
 
     private Identities identities(String text) throws IOException {
-        return Identities.read(List.of(Files.writeString(folder.resolve("key.txt"), text)));
+        return read(Files.writeString(folder.resolve("key.txt"), text));
     }
 
     private static byte[] plain(int size) {
@@ -301,5 +301,9 @@ class AgeTest {
         String errors = new String(process.getErrorStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), errors);
         return output;
+    }
+
+    private static Identities read(Path file) {
+        return Identities.read(List.of(file), InputStream.nullInputStream());
     }
 }

@@ -181,7 +181,7 @@ class ArchiveEdgesTest {
     /** As {@link #lastWrite}, or the refusal. */
     private String extract(Goal goal) throws Exception {
         Path key = Files.writeString(work.newFile(), KeyPair.FIRST.secret);
-        Archive archive = new Archive(world.bucket, Identities.read(List.of(key)));
+        Archive archive = new Archive(world.bucket, Identities.read(List.of(key), System.in));
         Session session = new Session(archive, work, Progress.NONE, notes::add, world.production::realTime);
         try {
             return "the write at "

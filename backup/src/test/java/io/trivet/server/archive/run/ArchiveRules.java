@@ -306,7 +306,7 @@ final class ArchiveRules {
                 work.path().resolve("keys"),
                 Stream.of(keys).map(key -> key.secret).toList());
         return new Session(
-                new Archive(world.bucket, Identities.read(List.of(file))),
+                new Archive(world.bucket, Identities.read(List.of(file), System.in)),
                 work,
                 Progress.NONE,
                 note -> {},

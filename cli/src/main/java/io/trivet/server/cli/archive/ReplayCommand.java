@@ -125,7 +125,7 @@ abstract class ReplayCommand extends ToolCommand {
 
     private Identities identities() {
         try {
-            return identityFiles.isEmpty() ? Identities.NONE : Identities.read(identityFiles);
+            return identityFiles.isEmpty() ? Identities.NONE : Identities.read(identityFiles, System.in);
         } catch (IllegalArgumentException e) {
             throw misuse(String.valueOf(e.getMessage()));
         }

@@ -26,9 +26,6 @@ import picocli.CommandLine.Option;
             "If it is interrupted, run it again."
         })
 final class RestoreCommand extends ReplayCommand {
-    /** Members list the archive at different times. The bump is rounded up to this, so that they agree although the archive grows. */
-    private static final long BUMP_UNIT = 1_000_000_000;
-
     @Mixin
     private final PointOptions point = new PointOptions();
 
@@ -81,8 +78,7 @@ final class RestoreCommand extends ReplayCommand {
                     + extract.time());
         }
         if (isNeeded()) { // a node may have run meanwhile
-            long rounded = (extract.bump() + BUMP_UNIT - 1) / BUMP_UNIT * BUMP_UNIT;
-            Restore.Result result = options.restore(node, bump == null ? rounded : bump, ifEmpty)
+            Restore.Result result = options.restore(node, bump == null ? extract.roundedBump() : bump, ifEmpty)
                     .run(file, session.progress());
             session.progress().begin("").accept(0); // ends the last pass before the result is printed
             RestoreOptions.report(node, result, out(), err());

@@ -4,7 +4,6 @@ import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Recipients;
 import io.trivet.server.archive.bucket.Bucket;
-import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.archive.run.Archiver;
 import io.trivet.server.archive.run.Member;
 import io.trivet.server.archive.run.NodeMember;
@@ -21,13 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,7 +82,7 @@ final class RunCommand extends ClusterCommand {
             members.add(new NodeMember(node, () -> endpoints.connectTo(node)));
         }
         Bucket bucket = target.create();
-        requireAccess(bucket);
+        Archiver.requireAccess(bucket);
         Path parent = Endpoints.given(temporary);
         WorkDirectory work = WorkDirectory.create(parent == null ? WorkDirectory.defaultParent() : parent);
         Archiver archiver = new Archiver(members, bucket, work, policy);
@@ -123,31 +116,9 @@ final class RunCommand extends ClusterCommand {
         return duration;
     }
 
-    /** A mistake in the URL or the credentials ends the command at once. A target that is down is waited for. */
-    private static void requireAccess(Bucket bucket) throws IOException {
-        try {
-            bucket.list("", item -> {
-                throw new CancellationException(); // one is enough
-            });
-        } catch (CancellationException e) {
-            return;
-        } catch (BucketException e) {
-            if (e.kind() != BucketException.Kind.UNAVAILABLE) {
-                throw e;
-            }
-        }
-    }
-
     private static void stop(Archiver archiver, WorkDirectory work) {
-        FutureTask<@Nullable Void> stopping = new FutureTask<>(() -> {
-            archiver.stop();
-            return null;
-        });
-        new Thread(stopping, "trivet-last-upload").start();
         try (work) {
-            stopping.get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException | InterruptedException e) {
-            LoggerFactory.getLogger(Archiver.class).warn("the last writes may not be archived: {}", e.toString());
+            archiver.stop(STOP_TIMEOUT);
         }
     }
 }

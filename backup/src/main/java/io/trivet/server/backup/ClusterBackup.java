@@ -1,0 +1,99 @@
+package io.trivet.server.backup;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
+import io.trivet.server.backup.Target.Saved;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A backup from the first node that provides one.
+ *
+ * @param connect makes a client of one node alone
+ * @param patience how long a node may send nothing, and how long all may be busy
+ * @param isStale whether a node needs no quorum
+ */
+public record ClusterBackup(
+        List<URI> nodes,
+        Function<URI, TrivetClient> connect,
+        Duration patience,
+        boolean isStale,
+        Consumer<String> warnings) {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** Takes the backup of one node. */
+    public interface Attempt<T> {
+        T from(Source node) throws BackupException;
+    }
+
+    public Saved save(Attempt<Saved> attempt) throws BackupException, InterruptedException {
+        return fromFirstNode(attempt, () -> false);
+    }
+
+    /** Asks no other node once the stream has begun. */
+    public void writeTo(StreamTarget pipe) throws BackupException, InterruptedException {
+        fromFirstNode(
+                node -> {
+                    pipe.save(node);
+                    return pipe;
+                },
+                pipe::hasBegun);
+    }
+
+    /** @param isFinal whether no other node may be asked after a failure */
+    private <T> T fromFirstNode(Attempt<T> attempt, BooleanSupplier isFinal)
+            throws BackupException, InterruptedException {
+        List<URI> asked = nodes;
+        long begun = System.nanoTime();
+        while (true) {
+            List<URI> busy = new ArrayList<>();
+            BackupException last = null;
+            for (URI node : asked) {
+                if (last != null && !isBusy(last)) {
+                    warnings.accept(last.getMessage() + "; asking the next node");
+                }
+                try (TrivetClient client = connect.apply(node)) {
+                    return attempt.from(
+                            new NodeBackup(node, client, patience, isStale ? age -> warnOfAge(node, age) : null));
+                } catch (BackupException e) {
+                    if (e.kind() != BackupException.Kind.NODE || isFinal.getAsBoolean()) {
+                        throw e;
+                    } else if (isBusy(e)) {
+                        busy.add(node);
+                    }
+                    last = e;
+                }
+            }
+            if (busy.isEmpty() || System.nanoTime() - begun > patience.toNanos()) {
+                throw Objects.requireNonNull(last);
+            }
+            Thread.sleep(PAUSE.toMillis());
+            asked = busy;
+        }
+    }
+
+    /** Whether the node makes another backup at the moment; it makes one at a time. */
+    private static boolean isBusy(BackupException failure) {
+        return failure.getCause() instanceof TrivetException refusal
+                && refusal.code().equals("backup_running");
+    }
+
+    private void warnOfAge(URI node, Optional<Duration> age) {
+        if (age.isPresent()) {
+            double seconds = age.get().toMillis() / 1000.0;
+            warnings.accept(String.format(
+                    Locale.ROOT, "the backup of %s may lack the writes of the last %.1f s", node, seconds));
+        } else {
+            warnings.accept(node + " has had no leader since its start, so its backup may lack any number of writes;"
+                    + " compare its revision with that of the others");
+        }
+    }
+}
