@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,11 +10,8 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.LogPage;
 import io.trivet.server.archive.Stamp;
-import io.trivet.server.cli.Main;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.storage.StoreOptions;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -72,9 +70,6 @@ class ArchiveStatusTest {
     }
 
     private static String run(String... arguments) {
-        StringWriter out = new StringWriter();
-        PrintWriter writer = new PrintWriter(out);
-        assertEquals(0, Main.run(writer, writer, arguments), out::toString);
-        return out.toString();
+        return trivet(arguments).succeeds().all();
     }
 }

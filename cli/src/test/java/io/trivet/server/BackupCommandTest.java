@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,15 +10,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -40,9 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupCommandTest {
     private static final String END = " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n";
 
-    /** What a command ended with and printed. */
-    private record Run(int code, String out, String err) {}
-
     @TempDir
     private Path folder;
 
@@ -54,20 +49,15 @@ class BackupCommandTest {
             put(node, "k", "one");
             put(node, "k", "two");
             put(node, "other", "three");
-            Run save = save(node, file);
-            assertEquals(0, save.code, save.err);
-            assertTrue(save.out.contains("revision 4, 2 keys"), save.out);
-            assertTrue(save.err.contains("written ") && save.err.contains("/s, "), save.err);
+            Run save = save(node, file).succeeds("revision 4, 2 keys");
+            assertTrue(save.err().contains("written ") && save.err().contains("/s, "), save.err());
             put(node, "k", "after the backup");
         }
         assertFalse(Files.exists(folder.resolve("saved.part")));
         TestNode restored = new TestNode(folder.resolve("new"));
         restored.close();
-        Run refused = restore(restored, file);
-        assertEquals(ExitCode.DATA_FOLDER.code(), refused.code, refused.err);
-        assertOneSentence(refused);
-        Run done = restore(restored, file, "--move-aside", "--bump-revision", "5_00");
-        assertEquals(0, done.code, done.err);
+        assertOneSentence(ExitCode.DATA_FOLDER, restore(restored, file));
+        restore(restored, file, "--move-aside", "--bump-revision", "5_00").succeeds();
         restored.start();
         restored.awaitReady();
         RawHttp.Answer got = get(restored, "/v1/kv/k");
@@ -92,25 +82,24 @@ class BackupCommandTest {
         TestNode node = new TestNode(folder.resolve("node"));
         node.awaitReady();
         put(node, "k", "old");
-        assertEquals(0, save(node, file).code);
+        save(node, file).succeeds();
         node.close();
-        Run restored = restore(node, file, "--move-aside");
-        assertEquals(0, restored.code, restored.err);
+        restore(node, file, "--move-aside").succeeds();
         node.start();
         node.awaitReady();
         assertEquals("1000003", put(node, "k", "first").header("Kv-Revision"));
         node.close();
 
-        Run refused = restore(node, file, "--move-aside");
-        assertEquals(ExitCode.DATA_FOLDER.code(), refused.code, refused.err);
-        assertOneSentence(refused);
-        assertTrue(refused.err.contains("give --bump-revision 3000000, on all members"), refused.err);
+        assertOneSentence(
+                ExitCode.DATA_FOLDER,
+                restore(node, file, "--move-aside"),
+                "give --bump-revision 3000000, on all members");
         Run chosen = restore(node, file, "--move-aside", "--bump-revision", "1000000");
-        assertEquals(0, chosen.code, chosen.err);
-        assertTrue(chosen.err.contains("warning: the node that was here is at revision 1000003"), chosen.err);
+        chosen.succeeds();
+        assertTrue(chosen.err().contains("warning: the node that was here is at revision 1000003"), chosen.err());
         Run corrected = restore(node, file, "--move-aside", "--bump-revision", "3000000");
-        assertEquals(0, corrected.code, corrected.err);
-        assertFalse(corrected.err.contains("warning"), corrected.err);
+        corrected.succeeds();
+        assertFalse(corrected.err().contains("warning"), corrected.err());
         node.start();
         node.awaitReady();
         assertEquals("3000003", put(node, "k", "second").header("Kv-Revision"));
@@ -137,11 +126,9 @@ class BackupCommandTest {
         Path file = Files.writeString(folder.resolve("saved"), "precious");
         try (TestNode node = new TestNode(folder.resolve("node"))) {
             node.awaitReady();
-            Run refused = save(node, file);
-            assertEquals(ExitCode.CONFIGURATION.code(), refused.code);
-            assertOneSentence(refused);
+            assertOneSentence(ExitCode.CONFIGURATION, save(node, file));
             assertEquals("precious", Files.readString(file));
-            assertEquals(0, save(node, file, "--force").code);
+            save(node, file, "--force").succeeds();
             BackupFile.verify(file, bytes -> {});
         }
     }
@@ -153,10 +140,10 @@ class BackupCommandTest {
         Path data = folder.resolve("node/data");
         TestNode node = new TestNode(folder.resolve("node"));
         node.awaitReady();
-        assertEquals(0, save(node, file).code);
+        save(node, file).succeeds();
         node.close();
         new NodeUser("nobody").ownAll(data);
-        assertEquals(0, restore(node, file, "--move-aside").code);
+        restore(node, file, "--move-aside").succeeds();
         try (Stream<Path> restored = Files.walk(data)) {
             for (Path each : restored.toList()) {
                 assertEquals("nobody", Files.getOwner(each).getName(), each::toString);
@@ -173,17 +160,16 @@ class BackupCommandTest {
             awaitMembersAreWritten(node);
             for (int i = 1; i <= 4; i++) {
                 put(node, "k", "value " + i);
-                Run saved = save(node, backups, "--keep", "2");
-                assertEquals(0, saved.code, saved.err);
-                assertEquals(i == 1, saved.err.contains("is the disk for backups mounted?"), saved.err);
+                Run saved = save(node, backups, "--keep", "2").succeeds();
+                assertEquals(i == 1, saved.err().contains("is the disk for backups mounted?"), saved.err());
                 assertEquals(Math.min(i, 2), names(backups).count());
                 assertEquals(
                         i <= 2 ? 0 : 1,
-                        saved.out
+                        saved.out()
                                 .lines()
                                 .filter(line -> line.startsWith("deleted "))
                                 .count(),
-                        saved.out);
+                        saved.out());
             }
         }
         List<String> left = names(backups).sorted().toList();
@@ -191,7 +177,7 @@ class BackupCommandTest {
         assertTrue(left.get(1).endsWith("Z-5.trivet"), left.toString());
         TestNode restored = new TestNode(folder.resolve("new"));
         restored.close();
-        assertEquals(0, restore(restored, backups.resolve(left.get(0)), "--move-aside").code);
+        restore(restored, backups.resolve(left.get(0)), "--move-aside").succeeds();
         restored.start();
         restored.awaitReady();
         assertEquals("value 3", get(restored, "/v1/kv/k").text());
@@ -205,16 +191,16 @@ class BackupCommandTest {
         try (TestNode node = TestNode.settled(folder.resolve("mounted"))) {
             awaitMembersAreWritten(node);
             put(node, "k", "precious");
-            assertEquals(0, save(node, backups, "--keep", "1").code);
+            save(node, backups, "--keep", "1").succeeds();
         }
         Path good = backups.resolve(names(backups).findFirst().orElseThrow());
         try (TestNode node = TestNode.settled(folder.resolve("unmounted"))) {
             awaitMembersAreWritten(node);
             for (String reason : List.of("its revision 2 is higher", "another incarnation", "another incarnation")) {
-                Run saved = save(node, backups, "--keep", "1");
-                assertEquals(0, saved.code, saved.err);
-                assertTrue(Files.exists(good), saved.out);
-                assertTrue(saved.err.contains("trivet: kept " + good + ": ") && saved.err.contains(reason), saved.err);
+                Run saved = save(node, backups, "--keep", "1").succeeds();
+                assertTrue(Files.exists(good), saved.out());
+                assertTrue(saved.err().contains("trivet: kept " + good + ": "), saved.err());
+                assertTrue(saved.err().contains(reason), saved.err());
                 assertEquals(2, names(backups).count());
                 put(node, "k", "new");
             }
@@ -226,13 +212,11 @@ class BackupCommandTest {
         Path backups = folder.resolve("backups");
         try (TestNode node = new TestNode(folder.resolve("node"))) {
             node.awaitReady();
-            assertEquals(0, save(node, backups, "--keep", "1").code);
+            save(node, backups, "--keep", "1").succeeds();
         }
         List<String> before = names(backups).toList();
         String nobody = "http://127.0.0.1:" + FreePorts.one();
-        Run failed = run("snapshot", "save", backups.toString(), "--keep", "1", "--endpoint", nobody);
-        assertEquals(ExitCode.CLUSTER.code(), failed.code);
-        assertOneSentence(failed);
+        assertOneSentence(ExitCode.CLUSTER, snapshot("save", backups, "--keep", "1", "--endpoint=" + nobody));
         assertEquals(before, names(backups).toList());
     }
 
@@ -240,9 +224,10 @@ class BackupCommandTest {
     void when_noNodeAnswers_then_eachIsNamedAndNothingIsLeft() throws Exception {
         Path file = Files.writeString(folder.resolve("saved"), "precious");
         String nobody = "http://127.0.0.1:" + FreePorts.one();
-        Run failed = run("snapshot", "save", file.toString(), "--force", "--endpoint", nobody, "--endpoint", nobody);
-        assertEquals(ExitCode.CLUSTER.code(), failed.code);
-        assertEquals(2, failed.err.lines().filter(line -> line.contains(nobody)).count(), failed.err);
+        Run failed = snapshot("save", file, "--force", "--endpoint=" + nobody, "--endpoint=" + nobody);
+        assertEquals(ExitCode.CLUSTER.code(), failed.code());
+        assertEquals(
+                2, failed.err().lines().filter(line -> line.contains(nobody)).count(), failed.err());
         assertEquals("precious", Files.readString(file));
         assertEquals(1, names(folder).count());
     }
@@ -258,28 +243,23 @@ class BackupCommandTest {
                 Answering silent = new Answering("");
                 Answering other = new Answering(head + "5\r\n\r\nhello")) {
             node.awaitReady();
-            Run saved = run(
-                    "snapshot",
+            Run saved = snapshot(
                     "save",
-                    file.toString(),
+                    file,
                     "--patience",
                     "3 s",
-                    "--endpoint",
-                    early.url(),
-                    "--endpoint",
-                    silent.url(),
-                    "--endpoint",
-                    other.url(),
-                    "--endpoint",
-                    node.uri("").toString());
-            assertEquals(0, saved.code, saved.err);
+                    "--endpoint=" + early.url(),
+                    "--endpoint=" + silent.url(),
+                    "--endpoint=" + other.url(),
+                    "--endpoint=" + node.uri(""));
+            saved.succeeds();
             assertEquals(
                     3,
-                    saved.err
+                    saved.err()
                             .lines()
                             .filter(line -> line.contains("asking the next node"))
                             .count(),
-                    saved.err);
+                    saved.err());
             BackupFile.verify(file, bytes -> {});
         }
     }
@@ -290,7 +270,7 @@ class BackupCommandTest {
         Path first = folder.resolve("first");
         try (TestNode node = new TestNode(folder.resolve("node"))) {
             node.awaitReady();
-            assertEquals(0, save(node, first).code);
+            save(node, first).succeeds();
         }
         AtomicInteger requests = new AtomicInteger();
         HttpServer busy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -308,8 +288,7 @@ class BackupCommandTest {
         try {
             Path second = folder.resolve("second");
             String url = "http://127.0.0.1:" + busy.getAddress().getPort();
-            Run saved = run("snapshot", "save", second.toString(), "--endpoint", url);
-            assertEquals(0, saved.code, saved.err);
+            snapshot("save", second, "--endpoint=" + url).succeeds();
             assertEquals(-1, Files.mismatch(first, second));
         } finally {
             busy.stop(0);
@@ -319,10 +298,8 @@ class BackupCommandTest {
     @Test
     void when_targetCannotBeWritten_then_itIsOneSentence() throws Exception {
         try (TestNode node = new TestNode(folder.resolve("node"))) {
-            Run failed = save(node, folder.resolve("no such folder/saved"));
-            assertEquals(ExitCode.STORAGE.code(), failed.code);
-            assertOneSentence(failed);
-            assertTrue(failed.err.contains("no such file or folder"), failed.err);
+            assertOneSentence(
+                    ExitCode.STORAGE, save(node, folder.resolve("no such folder/saved")), "no such file or folder");
         }
     }
 
@@ -341,26 +318,20 @@ class BackupCommandTest {
             for (int i = 90; i < 100; i++) {
                 put(node, "k" + i, "value");
             }
-            Run refused = run(
-                    "snapshot",
-                    "save",
-                    file.toString(),
-                    "--data-dir",
-                    node.config().dataDir().toString());
-            assertEquals(ExitCode.DATA_FOLDER.code(), refused.code, refused.err);
-            assertOneSentence(refused);
+            assertOneSentence(
+                    ExitCode.DATA_FOLDER,
+                    snapshot("save", file, "--data-dir=" + node.config().dataDir()));
             image = node.crashImage();
         }
         Files.delete(image.resolve("LOCK")); // a folder that is only read has nothing made in it
         Map<String, String> before = content(image);
-        Run saved = run("snapshot", "save", file.toString(), "--data-dir", image.toString());
-        assertEquals(0, saved.code, saved.err);
+        snapshot("save", file, "--data-dir=" + image).succeeds();
         assertEquals(before, content(image));
         assertEquals(2, names(folder).count());
         BackupFile backup = BackupFile.verify(file, bytes -> {});
         assertEquals(101, backup.manifest().revision());
         assertEquals(100, backup.manifest().keys());
-        assertEquals(0, run("snapshot", "verify", file.toString()).code);
+        snapshot("verify", file).succeeds();
     }
 
     @Test
@@ -371,9 +342,7 @@ class BackupCommandTest {
         }
         Path data = folder.resolve("node/data");
         Files.delete(data.resolve("node.json"));
-        Run saved = run("snapshot", "save", folder.resolve("saved").toString(), "--data-dir", data.toString());
-        assertEquals(0, saved.code, saved.err);
-        assertTrue(saved.out.contains(", 1 keys"), saved.out);
+        snapshot("save", folder.resolve("saved"), "--data-dir=" + data).succeeds(", 1 keys");
     }
 
     @Test
@@ -384,18 +353,14 @@ class BackupCommandTest {
             put(node, "k", "value");
             Path image = node.crashImage();
             TestNode.deleteTree(image.resolve("raft/log"));
-            Run failed = run("snapshot", "save", file.toString(), "--data-dir", image.toString());
-            assertEquals(ExitCode.DATA_FOLDER.code(), failed.code, failed.err);
-            assertOneSentence(failed);
+            assertOneSentence(ExitCode.DATA_FOLDER, snapshot("save", file, "--data-dir=" + image));
             assertEquals(1, names(folder).count());
         }
     }
 
     @Test
     void when_folderIsNoNodes_then_itIsRefused() throws Exception {
-        Run failed = run("snapshot", "save", folder.resolve("saved").toString(), "--data-dir", folder.toString());
-        assertEquals(ExitCode.DATA_FOLDER.code(), failed.code);
-        assertOneSentence(failed);
+        assertOneSentence(ExitCode.DATA_FOLDER, snapshot("save", folder.resolve("saved"), "--data-dir=" + folder));
         assertEquals(0, names(folder).count());
     }
 
@@ -408,21 +373,13 @@ class BackupCommandTest {
             put(node, "k", "two");
             awaitMembersAreWritten(node);
             node.awaitLevel(Level.NEWEST); // it is written too, and would be in the second backup alone
-            assertEquals(0, save(node, file).code);
+            save(node, file).succeeds();
         }
-        JsonNode inspected = new ObjectMapper().readTree(run("snapshot", "inspect", file.toString(), "--json").out);
-        JsonNode verified = new ObjectMapper().readTree(run("snapshot", "verify", file.toString(), "--json").out);
+        JsonNode inspected = report("inspect", file);
+        JsonNode verified = report("verify", file);
         Path offline = folder.resolve("offline");
-        assertEquals(
-                0,
-                run(
-                                "snapshot",
-                                "save",
-                                offline.toString(),
-                                "--data-dir",
-                                folder.resolve("node/data").toString())
-                        .code);
-        JsonNode other = new ObjectMapper().readTree(run("snapshot", "verify", offline.toString(), "--json").out);
+        snapshot("save", offline, "--data-dir=" + folder.resolve("node/data")).succeeds();
+        JsonNode other = report("verify", offline);
         assertFalse(inspected.get("verified").booleanValue());
         assertTrue(verified.get("verified").booleanValue());
         assertEquals(64, verified.get("content_sha256").textValue().length());
@@ -438,12 +395,12 @@ class BackupCommandTest {
             assertTrue(one.get("parts").size() > 0);
         }
         Path named = Files.copy(file, folder.resolve("gesichert-\u00e4"));
-        String json = run("snapshot", "inspect", named.toString(), "--json").out;
+        String json = snapshot("inspect", named, "--json").out();
         assertTrue(json.chars().allMatch(character -> character < 0x80) && json.endsWith("}\n"), json);
         assertEquals(
                 named.toString(), new ObjectMapper().readTree(json).get("file").textValue());
         Files.delete(named);
-        String text = run("snapshot", "inspect", file.toString()).out;
+        String text = snapshot("inspect", file).out();
         assertTrue(text.contains("revision             3"), text);
         assertEquals(3, names(folder).count(), "verify leaves nothing behind");
     }
@@ -454,7 +411,7 @@ class BackupCommandTest {
         TestNode node = new TestNode(folder.resolve("node"));
         node.awaitReady();
         put(node, "k", "value");
-        assertEquals(0, save(node, file).code);
+        save(node, file).succeeds();
         node.close();
         byte[] whole = Files.readAllBytes(file);
         Map<String, String> before = content(node.config().dataDir());
@@ -464,72 +421,58 @@ class BackupCommandTest {
                 new byte[][] {flipped, Arrays.copyOf(whole, whole.length - 1), "hello".getBytes(StandardCharsets.UTF_8)
                 }) {
             Files.write(file, damaged);
-            Run verify = run("snapshot", "verify", file.toString());
-            assertEquals(ExitCode.BACKUP.code(), verify.code);
-            assertOneSentence(verify);
-            Run restore = restore(node, file, "--move-aside");
-            assertEquals(ExitCode.BACKUP.code(), restore.code);
-            assertOneSentence(restore);
+            assertOneSentence(ExitCode.BACKUP, snapshot("verify", file));
+            assertOneSentence(ExitCode.BACKUP, restore(node, file, "--move-aside"));
         }
-        assertEquals(
-                ExitCode.BACKUP.code(),
-                run("snapshot", "inspect", folder.resolve("nothing").toString()).code);
+        snapshot("inspect", folder.resolve("nothing")).fails(ExitCode.BACKUP.code());
         assertEquals(before, content(node.config().dataDir()));
     }
 
     @Test
     void when_commandLineIsWrong_then_itIsExitCode2() throws Exception {
-        assertEquals(2, run("snapshot").code);
-        assertEquals(2, run("snapshot", "save").code);
-        assertEquals(2, run("snapshot", "save", "x", "--endpoint", "127.0.0.1").code);
-        assertEquals(2, run("snapshot", "save", "x", "--endpoint", "http://a", "--data-dir", "b").code);
-        assertEquals(2, run("restore", "x").code);
-        assertEquals(
-                2, run("restore", "x", "--config", folder.resolve("nothing").toString()).code);
+        trivet("snapshot").fails(2);
+        trivet("snapshot", "save").fails(2);
+        trivet("snapshot", "save", "x", "--endpoint", "127.0.0.1").fails(2);
+        trivet("snapshot", "save", "x", "--endpoint", "http://a", "--data-dir", "b")
+                .fails(2);
+        trivet("restore", "x").fails(2);
+        trivet("restore", "x", "--config", folder.resolve("nothing").toString()).fails(2);
         TestNode node = new TestNode(folder.resolve("node"));
         node.close();
         for (String wrong : new String[] {"-1", "1.5", "1k"}) {
-            assertEquals(2, restore(node, folder, "--bump-revision", wrong).code);
+            restore(node, folder, "--bump-revision", wrong).fails(2);
         }
-        Run soon = run("snapshot", "save", "x", "--patience", "soon");
-        assertEquals(2, soon.code);
-        assertTrue(soon.err.contains("'--patience': must be a duration from 1s to 24h, but is \"soon\""), soon.err);
+        trivet("snapshot", "save", "x", "--patience", "soon")
+                .fails(2, "'--patience': must be a duration from 1s to 24h, but is \"soon\"");
         for (String wrong : new String[] {"0", "-1", "x", ""}) {
-            Run keep = run("snapshot", "save", folder.toString(), "--keep", wrong);
-            assertEquals(2, keep.code);
-            assertTrue(keep.err.contains("'--keep': must be an integer from 1 to "), keep.err);
+            Run keep = snapshot("save", folder, "--keep", wrong);
+            keep.fails(2, "'--keep': must be an integer from 1 to ");
         }
         for (String[] other : new String[][] {{"--force"}, {"--data-dir", "b"}}) {
-            Run keep = run(with(other, "snapshot", "save", folder.toString(), "--keep", "2"));
-            assertEquals(2, keep.code);
-            assertTrue(keep.err.startsWith("--keep goes neither with --force nor with --data-dir\n"), keep.err);
+            Run keep = trivet(with(other, "snapshot", "save", folder.toString(), "--keep", "2"));
+            keep.fails(2);
+            assertTrue(keep.err().startsWith("--keep goes neither with --force nor with --data-dir\n"), keep.err());
         }
-        Run file = run("snapshot", "save", node.configFile().toString(), "--keep", "2");
-        assertEquals(2, file.code);
-        assertOneSentence(file);
-        for (String[] help : new String[][] {
-            {"snapshot", "--help"},
-            {"snapshot", "save", "--help"},
-            {"snapshot", "inspect", "--help"},
-            {"snapshot", "verify", "--help"},
-            {"restore", "--help"}
-        }) {
-            assertEquals(0, run(help).code);
+        assertOneSentence(ExitCode.CONFIGURATION, snapshot("save", node.configFile(), "--keep", "2"));
+        for (String command : List.of("snapshot", "snapshot save", "snapshot inspect", "snapshot verify", "restore")) {
+            trivet((command + " --help").split(" ", -1)).succeeds();
         }
+    }
+
+    private static Run snapshot(String command, Path file, String... more) {
+        return trivet(with(more, "snapshot", command, file.toString()));
+    }
+
+    private static JsonNode report(String command, Path file) throws IOException {
+        return new ObjectMapper().readTree(snapshot(command, file, "--json").out());
     }
 
     private static Run save(TestNode node, Path file, String... more) {
-        return run(with(
-                more,
-                "snapshot",
-                "save",
-                file.toString(),
-                "--endpoint",
-                node.uri("").toString()));
+        return snapshot("save", file, with(more, "--endpoint=" + node.uri("")));
     }
 
     private static Run restore(TestNode node, Path file, String... more) {
-        return run(with(
+        return trivet(with(
                 more, "restore", file.toString(), "--config", node.configFile().toString()));
     }
 
@@ -547,11 +490,10 @@ class BackupCommandTest {
             cluster.stop(1);
             cluster.stop(2);
             String node = "--endpoint=127.0.0.1:" + cluster.port(0);
-            Run saved = run("snapshot", "save", file.toString(), node, "--stale");
-            assertEquals(0, saved.code, saved.err);
+            Run saved = snapshot("save", file, node, "--stale").succeeds();
             assertTrue(
-                    saved.out.contains("1 keys") && saved.err.contains("may lack the writes of the last "),
-                    saved.out + saved.err);
+                    saved.out().contains("1 keys") && saved.err().contains("may lack the writes of the last "),
+                    saved.out() + saved.err());
         }
     }
 
@@ -571,19 +513,13 @@ class BackupCommandTest {
         }
     }
 
-    private static Run run(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Main.run(new PrintWriter(out), new PrintWriter(err), arguments);
-        return new Run(code, out.toString(), err.toString());
-    }
-
-    private static void assertOneSentence(Run failed) {
+    private static void assertOneSentence(ExitCode code, Run failed, String... texts) {
+        failed.fails(code.code(), texts);
         assertEquals(
                 1,
-                failed.err.lines().filter(line -> line.startsWith("trivet: ")).count(),
-                failed.err);
-        assertFalse(failed.err.contains("Exception") || failed.err.contains("\tat "), failed.err);
+                failed.err().lines().filter(line -> line.startsWith("trivet: ")).count(),
+                failed.err());
+        assertFalse(failed.err().contains("Exception") || failed.err().contains("\tat "), failed.err());
     }
 
     private static Stream<String> names(Path of) throws IOException {

@@ -1,13 +1,12 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.trivet.server.cli.Main;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.trivet.testing.Poll;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +21,6 @@ class CertsCommandTest {
     @TempDir
     private Path folder;
 
-    private final StringWriter output = new StringWriter();
-
-    private int run(String... arguments) {
-        PrintWriter writer = new PrintWriter(output, true);
-        return Main.run(writer, writer, arguments);
-    }
-
     private String certs() {
         return folder.resolve("certs").toString();
     }
@@ -42,7 +34,8 @@ class CertsCommandTest {
     void when_certificatesAreMade_then_nodeAndToolsTalkWithThem() throws Exception {
         Path members = Files.writeString(
                 folder.resolve("members.yaml"), "members: [{id: solo, raft: \"127.0.0.1:1\", http: \"127.0.0.1:2\"}]");
-        assertEquals(0, run("certs", certs(), "--config", members.toString(), "--client", "me"), output::toString);
+        trivet("certs", certs(), "--config", members.toString(), "--client", "me")
+                .succeeds();
         try (TestNode node = new TestNode(
                 folder,
                 "http.tls.certificate=" + cert("solo.crt"),
@@ -52,17 +45,11 @@ class CertsCommandTest {
             String endpoint = "--endpoint=https://127.0.0.1:" + node.port();
             String ca = "--ca=" + cert("ca.crt");
             String[] known = {"leader", endpoint, ca, "--cert=" + cert("me.crt"), "--key=" + cert("me.key")};
-            long end = System.nanoTime() + 30_000_000_000L;
-            while (run(known) != 0) {
-                assertTrue(System.nanoTime() < end, output::toString);
-            }
-            assertTrue(output.toString().endsWith("solo\n"), output::toString);
-            assertEquals(9, run("leader", endpoint));
-            assertTrue(output.toString().endsWith("is not known here; name that with --ca)\n"), output::toString);
-            assertEquals(9, run("leader", endpoint, ca));
-            assertTrue(output.toString().endsWith("it wants a certificate; name yours with --cert and --key)\n"));
-            assertEquals(9, run("leader", "--endpoint=http://127.0.0.1:" + node.port()));
-            assertTrue(output.toString().contains("this port speaks TLS"), output::toString);
+            Poll.until(() -> trivet(known).code() == 0);
+            trivet(known).succeeds("solo\n");
+            trivet("leader", endpoint).fails(9, "is not known here; name that with --ca)\n");
+            trivet("leader", endpoint, ca).fails(9, "it wants a certificate; name yours with --cert and --key)\n");
+            trivet("leader", "--endpoint=http://127.0.0.1:" + node.port()).fails(9, "this port speaks TLS");
         }
     }
 
@@ -75,7 +62,8 @@ class CertsCommandTest {
                 folder.resolve("node.yaml"),
                 "node_id: solo\ndata_dir: %s\nmembers: [{id: solo, raft: \"127.0.0.1:1\", http: \"127.0.0.1:2\"}]\n"
                         .formatted(data));
-        assertEquals(0, run("certs", certs(), "--config", config.toString(), "--client", "me"), output::toString);
+        trivet("certs", certs(), "--config", config.toString(), "--client", "me")
+                .succeeds();
         assertEquals("nobody", Files.getOwner(Path.of(cert("solo.key"))).getName());
         assertEquals("root", Files.getOwner(Path.of(cert("me.key"))).getName());
         assertEquals("root", Files.getOwner(Path.of(cert("ca.key"))).getName());
@@ -83,16 +71,15 @@ class CertsCommandTest {
 
     @Test
     void when_aCertificateIsForAClient_then_itIsNoMembers() throws Exception {
-        assertEquals(0, run("certs", certs(), "--client", "me"), output::toString);
-        int code = run(
+        trivet("certs", certs(), "--client", "me").succeeds();
+        Run refused = trivet(
                 "server",
                 "--check",
                 "--set=data_dir=" + folder.resolve("data"),
                 "--set=raft.tls.certificate=" + cert("me.crt"),
                 "--set=raft.tls.key=" + cert("me.key"),
                 "--set=raft.tls.ca=" + cert("ca.crt"));
-        assertEquals(2, code, output::toString);
-        assertTrue(output.toString().contains("is not for servers"), output::toString);
+        refused.fails(2, "is not for servers");
     }
 
     /** Such as that of kubeadm. */
@@ -112,12 +99,11 @@ class CertsCommandTest {
                 cert("ca.key"),
                 "-out",
                 cert("ca.crt"));
-        assertEquals(0, run("certs", certs(), "--client", "me"), output::toString);
+        trivet("certs", certs(), "--client", "me").succeeds();
         openssl("verify", "-CAfile", cert("ca.crt"), cert("me.crt"));
 
         Files.copy(Path.of(cert("me.key")), Path.of(cert("ca.key")), StandardCopyOption.REPLACE_EXISTING);
-        assertEquals(2, run("certs", certs(), "--client", "me"), output::toString);
-        assertTrue(output.toString().contains("ca.key is not the key of"), output::toString);
+        trivet("certs", certs(), "--client", "me").fails(2, "ca.key is not the key of");
     }
 
     private static void openssl(String... arguments) throws Exception {
@@ -131,15 +117,15 @@ class CertsCommandTest {
 
     @Test
     void when_certificatesAreRenewed_then_theAuthorityStays() throws Exception {
-        assertEquals(0, run("certs", certs(), "--client", "me"), output::toString);
+        trivet("certs", certs(), "--client", "me").succeeds();
         byte[] authority = Files.readAllBytes(Path.of(cert("ca.crt")));
         String before = Files.readString(Path.of(cert("me.crt")));
-        assertEquals(0, run("certs", certs(), "--client", "me"), output::toString);
+        trivet("certs", certs(), "--client", "me").succeeds();
         assertArrayEquals(authority, Files.readAllBytes(Path.of(cert("ca.crt"))));
         assertTrue(!before.equals(Files.readString(Path.of(cert("me.crt")))));
-        assertEquals(2, run("certs", certs(), "--client", "ca"));
-        assertEquals(2, run("certs", certs(), "--client", "../me"));
-        assertEquals(2, run("certs", certs()));
+        trivet("certs", certs(), "--client", "ca").fails(2);
+        trivet("certs", certs(), "--client", "../me").fails(2);
+        trivet("certs", certs()).fails(2);
         assertArrayEquals(authority, Files.readAllBytes(Path.of(cert("ca.crt"))));
     }
 }

@@ -3,13 +3,11 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Comments name the client, the node, the member or the thread. */
@@ -20,32 +18,12 @@ class CommentTest {
 
     @Test
     void when_aCommentSpeaksOfSomebody_then_itNamesWhom() throws IOException {
-        List<Path> sources = new ArrayList<>();
-        for (String module : List.of(
-                "common",
-                "statemachine",
-                "raft",
-                "server",
-                "client",
-                "cli",
-                "tests/torture",
-                "tests/simulation",
-                "bench")) {
-            try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
-                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-            }
+        List<String> vague = new ArrayList<>();
+        for (Path source : Sources.matching("(?!tests/support/).*/src/main/java/.*\\.java")) {
+            Files.readAllLines(source).stream()
+                    .filter(VAGUE.asMatchPredicate())
+                    .forEach(line -> vague.add(source.getFileName() + ": " + line.strip()));
         }
-        assertEquals(
-                List.of(), sources.stream().flatMap(CommentTest::vagueLines).toList());
-    }
-
-    private static Stream<String> vagueLines(Path source) {
-        try {
-            return Files.readAllLines(source).stream()
-                    .filter(line -> VAGUE.matcher(line).matches())
-                    .map(line -> source.getFileName() + ": " + line.strip());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertEquals(List.of(), vague);
     }
 }

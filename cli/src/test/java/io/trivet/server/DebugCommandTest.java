@@ -1,13 +1,11 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.cli.Main;
 import io.trivet.testing.FreePorts;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,13 +26,6 @@ class DebugCommandTest {
 
     private static final String SLOW =
             "WARN  SlowRequests - GET /v1/kv/{key} took 1200 ms: barrier 1200 ms; status 504, client ::1, ";
-
-    private final StringWriter output = new StringWriter();
-
-    private int run(String... arguments) {
-        PrintWriter writer = new PrintWriter(output, true);
-        return Main.run(writer, writer, arguments);
-    }
 
     @Test
     @Tag("gate")
@@ -61,8 +52,8 @@ class DebugCommandTest {
                 "--log",
                 log.toString()
             };
-            assertEquals(0, run(arguments), output::toString);
-            assertEquals(2, run(arguments), "it replaces no file");
+            trivet(arguments).succeeds();
+            trivet(arguments).fails(2); // it replaces no file
 
             Map<String, String> parts = unzip(file);
             String name = "127.0.0.1_" + node.port();
@@ -81,7 +72,7 @@ class DebugCommandTest {
     void when_noNodeAnswers_then_theFileSaysSo() throws Exception {
         Path file = folder.resolve("debug.zip");
         String nobody = "127.0.0.1:" + FreePorts.one();
-        assertEquals(0, run("debug", file.toString(), "--endpoint", nobody), output::toString);
+        trivet("debug", file.toString(), "--endpoint", nobody).succeeds();
         String status = unzip(file).get(nobody.replace(':', '_') + "/v1/cluster.txt");
         assertTrue(status.startsWith("not available: "), status);
     }

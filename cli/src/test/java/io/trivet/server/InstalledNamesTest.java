@@ -9,12 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Help and messages name commands and documents that every installation has, in a way that works from any directory. */
 class InstalledNamesTest {
-    private static final Path ROOT = Path.of("..");
     private static final Pattern COMMENT = Pattern.compile("^\\s*(/?\\*|//).*|\\s// .*");
     private static final Pattern OF_A_CHECKOUT =
             Pattern.compile("(?<![\\w/])(bin|docs|conf|dist)/[a-z]|\\bmvn\\b|(?<![\\w/\"-])[\\w-]+\\.md\\b");
@@ -24,15 +22,15 @@ class InstalledNamesTest {
     /** The source has the text of all help, in annotations. */
     @Test
     void when_textNamesAFile_then_everyInstallationHasIt() throws IOException {
-        List<String> packaged = Files.readAllLines(ROOT.resolve("dist/files"));
+        List<String> packaged = Files.readAllLines(Sources.ROOT.resolve("dist/files"));
         List<String> wrong = new ArrayList<>();
-        for (Path source : sources()) {
+        for (Path source : Sources.matching("(?!bench/)[^/]+/src/main/.*\\.(java|js|json|html)")) {
             for (String line : Files.readAllLines(source)) {
                 Matcher installed = INSTALLED.matcher(COMMENT.matcher(line).replaceAll(""));
                 boolean isMissing = installed
                         .results()
                         .map(name -> name.group(1))
-                        .anyMatch(file -> Files.notExists(ROOT.resolve(file))
+                        .anyMatch(file -> Files.notExists(Sources.ROOT.resolve(file))
                                 || packaged.stream().noneMatch(file::startsWith));
                 if (isMissing || OF_A_CHECKOUT.matcher(installed.replaceAll("")).find()) {
                     wrong.add(source.getFileName() + ": " + line.strip());
@@ -40,16 +38,5 @@ class InstalledNamesTest {
             }
         }
         assertEquals(List.of(), wrong);
-    }
-
-    private static List<Path> sources() throws IOException {
-        List<Path> sources = new ArrayList<>();
-        for (String module : List.of("client", "common", "statemachine", "raft", "server", "backup", "migration", "cli")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main"))) {
-                files.filter(file -> file.toString().matches(".*\\.(java|js|json|html)"))
-                        .forEach(sources::add);
-            }
-        }
-        return sources;
     }
 }

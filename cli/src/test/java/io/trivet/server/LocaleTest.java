@@ -1,11 +1,9 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.cli.Main;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,10 +73,7 @@ class LocaleTest {
 
     /** What a command prints. */
     private static String run(String... arguments) {
-        StringWriter printed = new StringWriter();
-        PrintWriter out = new PrintWriter(printed, true);
-        assertEquals(0, Main.run(out, out, arguments), printed::toString);
-        return printed.toString();
+        return trivet(arguments).succeeds().all();
     }
 
     private static void assertIsAscii(String text) {

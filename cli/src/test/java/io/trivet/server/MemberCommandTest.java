@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +9,6 @@ import io.trivet.server.PlayedNodes.Answer;
 import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.testing.FreePorts;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +32,6 @@ class MemberCommandTest {
 
     private final PlayedNodes nodes = new PlayedNodes();
 
-    private record Ended(int code, String out, String err) {}
-
     @AfterEach
     void stop() {
         nodes.close();
@@ -43,45 +40,44 @@ class MemberCommandTest {
     @Test
     void when_removalIsUnknownAndTheMemberIsGone_then_itIsRemoved() {
         String node = node(Map.of("DELETE", problem(504, "late"), "GET", new Answer(200, WITHOUT_NODE2)));
-        Ended ended = run("member", "remove", "node2", "--endpoint", node);
-        assertEquals(0, ended.code, ended.err);
-        assertEquals("removed node2\n", ended.out);
+        Run ended = trivet("member", "remove", "node2", "--endpoint", node).succeeds();
+        assertEquals("removed node2\n", ended.out());
     }
 
     @Test
     void when_removalIsUnknownAndTheMemberIsListed_then_nothingIsClaimed() {
         String node = node(Map.of("DELETE", problem(504, "late"), "GET", new Answer(200, WITH_NODE2)));
-        Ended ended = run("member", "remove", "node2", "--endpoint", node);
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertEquals("", ended.out);
+        Run ended = trivet("member", "remove", "node2", "--endpoint", node);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertEquals("", ended.out());
         assertEquals(
-                "trivet: it is not known whether node2 is removed: late; look with trivet member list\n", ended.err);
+                "trivet: it is not known whether node2 is removed: late; look with trivet member list\n", ended.err());
     }
 
     @Test
     void when_removalIsUnknownAndNobodyCanTell_then_nothingIsClaimed() {
         String node = node(Map.of("DELETE", problem(504, "late"), "GET", problem(503, "it is starting")));
-        Ended ended = run("member", "remove", "node2", "--endpoint", node);
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertEquals("", ended.out);
-        assertTrue(ended.err.contains("cannot answer: it is starting"), ended.err);
+        Run ended = trivet("member", "remove", "node2", "--endpoint", node);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertEquals("", ended.out());
+        assertTrue(ended.err().contains("cannot answer: it is starting"), ended.err());
     }
 
     @Test
     void when_additionIsUnknownAndTheMemberIsListed_then_itIsAdded() {
         String node = node(Map.of("POST", problem(504, "late"), "GET", new Answer(200, WITH_NODE2)));
-        Ended ended =
-                run("member", "add", "node2", "--raft", "h:1", "--http", "h:2", "--wait", "0", "--endpoint", node);
-        assertEquals(0, ended.code, ended.err);
-        assertTrue(ended.out.startsWith("added node2"), ended.out);
+        Run ended =
+                trivet("member", "add", "node2", "--raft", "h:1", "--http", "h:2", "--wait", "0", "--endpoint", node);
+        ended.succeeds();
+        assertTrue(ended.out().startsWith("added node2"), ended.out());
     }
 
     @Test
     void when_clusterRefuses_then_itIsNoFailureOfTheProgram() {
         String node = node(Map.of("DELETE", problem(409, "too few would be left")));
-        Ended ended = run("member", "remove", "node2", "--endpoint", node);
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertEquals("trivet: node2 is not removed: too few would be left\n", ended.err);
+        Run ended = trivet("member", "remove", "node2", "--endpoint", node);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertEquals("trivet: node2 is not removed: too few would be left\n", ended.err());
     }
 
     @Test
@@ -91,13 +87,13 @@ class MemberCommandTest {
                 "GET", new Answer(200, cluster),
                 "DELETE", new Answer(204, ""),
                 "POST", problem(409, "another change came first")));
-        Ended ended = run("member", "replace", "node2", "--endpoint", node);
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertEquals("removed node2\n", ended.out);
+        Run ended = trivet("member", "replace", "node2", "--endpoint", node);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertEquals("removed node2\n", ended.out());
         assertEquals(
                 "trivet: node2 is not added: another change came first; node2 is removed, go on with: trivet member"
                         + " add node2 --raft h:1 --http h:2\n",
-                ended.err);
+                ended.err());
     }
 
     @Test
@@ -107,9 +103,7 @@ class MemberCommandTest {
         for (String command : List.of("status", "member list")) {
             List<String> line = new ArrayList<>(List.of(command.split(" ")));
             line.addAll(List.of("--endpoint", first, "--endpoint", second));
-            Ended ended = run(line.toArray(String[]::new));
-            assertEquals(0, ended.code, ended.err);
-            assertTrue(ended.out.contains("node2"), ended.out);
+            trivet(line.toArray(String[]::new)).succeeds("node2");
         }
     }
 
@@ -118,9 +112,9 @@ class MemberCommandTest {
         List<Integer> free = FreePorts.some(2);
         String one = "http://127.0.0.1:" + free.get(0);
         String two = "http://127.0.0.1:" + free.get(1);
-        Ended ended = run("status", "--endpoint", one, "--endpoint", two);
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertEquals("trivet: no node answers at " + one + ", " + two + "\n", ended.err);
+        Run ended = trivet("status", "--endpoint", one, "--endpoint", two);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertEquals("trivet: no node answers at " + one + ", " + two + "\n", ended.err());
     }
 
     @Test
@@ -128,9 +122,9 @@ class MemberCommandTest {
         for (String command : List.of("status", "member list", "snapshot save /nowhere/file")) {
             List<String> line = new ArrayList<>(List.of(command.split(" ")));
             line.addAll(List.of("--endpoint", "127.0.0.1"));
-            Ended ended = run(line.toArray(String[]::new));
-            assertEquals(ExitCode.CONFIGURATION.code(), ended.code, ended.err);
-            assertFalse(ended.err.contains("Exception"), ended.err);
+            Run ended = trivet(line.toArray(String[]::new));
+            assertEquals(ExitCode.CONFIGURATION.code(), ended.code(), ended.err());
+            assertFalse(ended.err().contains("Exception"), ended.err());
         }
     }
 
@@ -141,13 +135,13 @@ class MemberCommandTest {
             calls.incrementAndGet();
             return new Answer(200, WITH_NODE2.replace("\"node1\",\"members", "null,\"members"));
         });
-        Ended ended = run("status", "--endpoint", node);
+        Run ended = trivet("status", "--endpoint", node);
         assertEquals(1, calls.get(), "a question that needs a leader would take until its timeout");
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertTrue(ended.out.contains("leader none") && ended.out.contains("node2"), ended.out);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertTrue(ended.out().contains("leader none") && ended.out().contains("node2"), ended.out());
         assertEquals(
                 "trivet: the cluster has no leader; it needs a majority of its members, or trivet takeover if that is lost for good\n",
-                ended.err);
+                ended.err());
     }
 
     @Test
@@ -158,7 +152,7 @@ class MemberCommandTest {
                 "{\"leader\":\"old\",\"members\":[{\"id\":\"old\",\"http\":\"%s\",\"version\":\"a\"},{\"id\":\"other\",\"version\":\"b\"}]}"
                         .formatted(own.get())));
         own.set(node.substring("http://".length()));
-        String shown = run("status", "--endpoint", node).out;
+        String shown = trivet("status", "--endpoint", node).out();
         assertTrue(shown.contains("   level 1   "), shown);
         assertTrue(shown.contains(" 1  a ") && shown.contains(" -  b "), shown);
     }
@@ -168,8 +162,8 @@ class MemberCommandTest {
         String members = "{'leader':'a','members':[{'id':'a','role':'unreachable','behind_seconds':61.257},"
                 + "{'id':'b','behind_seconds':null}]}";
         String node = node(Map.of("GET", new Answer(200, members.replace('\'', '"'))));
-        for (Ended ended : List.of(run("status", "--endpoint", node), run("member", "list", "--endpoint", node))) {
-            assertTrue(ended.out.matches("(?s).* BEHIND\na .* 61\\.26s\nb .* -\n"), ended.out);
+        for (Run ended : List.of(trivet("status", "--endpoint", node), trivet("member", "list", "--endpoint", node))) {
+            assertTrue(ended.out().matches("(?s).* BEHIND\na .* 61\\.26s\nb .* -\n"), ended.out());
         }
     }
 
@@ -181,7 +175,7 @@ class MemberCommandTest {
                         new Answer(
                                 200,
                                 "{\"leader\":\"a\",\"members\":[{\"id\":\"a\"},{\"id\":\"b\",\"shortage\":\"its disk is full\"}]}")));
-        String shown = run("status", "--endpoint", node).out;
+        String shown = trivet("status", "--endpoint", node).out();
         assertTrue(shown.endsWith("\nb has no space for more data: its disk is full\n"), shown);
         assertFalse(shown.contains("a has no space"), shown);
     }
@@ -191,9 +185,9 @@ class MemberCommandTest {
         String learner = "{\"leader\":\"a\",\"members\":[{\"id\":\"a\"},{\"id\":\"b\",\"role\":\"learner\"%s}]}";
         String loading = learner.formatted(",\"loaded_bytes\":1048576,\"total_bytes\":2097152");
         String node = node(Map.of("GET", new Answer(200, loading)));
-        String listed = run("member", "list", "--endpoint", node).out;
+        String listed = trivet("member", "list", "--endpoint", node).out();
         assertTrue(listed.endsWith("  loading, 50% of 2.0 MiB\n"), listed);
-        String status = run("status", "--endpoint", node).out;
+        String status = trivet("status", "--endpoint", node).out();
         assertTrue(status.endsWith("\nb is loading its data, 50% of 2.0 MiB\n"), status);
 
         AtomicInteger asked = new AtomicInteger();
@@ -204,7 +198,8 @@ class MemberCommandTest {
                         asked.incrementAndGet() < 2
                                 ? loading
                                 : learner.formatted("").replace("learner", "follower")));
-        String added = run("member", "add", "b", "--raft", "h:1", "--http", "h:2", "--endpoint", joining).out;
+        String added = trivet("member", "add", "b", "--raft", "h:1", "--http", "h:2", "--endpoint", joining)
+                .out();
         assertTrue(added.endsWith("\nb is loading its data, 50% of 2.0 MiB\nb is a member that votes\n"), added);
     }
 
@@ -213,9 +208,8 @@ class MemberCommandTest {
     void when_oneNodeKnowsALeader_then_itsViewIsShown() {
         String cutOff = node(Map.of("GET", new Answer(200, "{\"leader\":null,\"members\":[]}")));
         String node = node(Map.of("GET", new Answer(200, WITH_NODE2)));
-        Ended ended = run("leader", "--endpoint", cutOff, "--endpoint", node);
-        assertEquals(0, ended.code, ended.err);
-        assertEquals("node1\n", ended.out);
+        Run ended = trivet("leader", "--endpoint", cutOff, "--endpoint", node).succeeds();
+        assertEquals("node1\n", ended.out());
     }
 
     @Test
@@ -229,9 +223,9 @@ class MemberCommandTest {
             asked.incrementAndGet();
             return failed;
         });
-        Ended ended = run("leader", "node2", "--endpoint", node, "--endpoint", node);
-        assertEquals(ExitCode.CLUSTER.code(), ended.code);
-        assertEquals("trivet: node2 does not lead: node2 did not take over\n", ended.err);
+        Run ended = trivet("leader", "node2", "--endpoint", node, "--endpoint", node);
+        assertEquals(ExitCode.CLUSTER.code(), ended.code());
+        assertEquals("trivet: node2 does not lead: node2 did not take over\n", ended.err());
         assertEquals(1, asked.get());
     }
 
@@ -245,8 +239,12 @@ class MemberCommandTest {
             }
             return new Answer(200, "{\"leader\":\"" + (moved.get() ? "node2" : "node1") + "\"}");
         });
-        assertEquals("node2 leads now, and node1 follows\n", run("leader", "node2", "--endpoint", node).out);
-        assertEquals("node2 leads already\n", run("leader", "node2", "--endpoint", node).out);
+        assertEquals(
+                "node2 leads now, and node1 follows\n",
+                trivet("leader", "node2", "--endpoint", node).out());
+        assertEquals(
+                "node2 leads already\n",
+                trivet("leader", "node2", "--endpoint", node).out());
     }
 
     @Test
@@ -259,7 +257,7 @@ class MemberCommandTest {
             held.compareAndSet(false, method.equals("POST"));
             return new Answer(200, status.formatted(0, "node2 has a slow disk"));
         });
-        String table = run("status", "--endpoint", node).out;
+        String table = trivet("status", "--endpoint", node).out();
         assertEquals(
                 List.of("PRIORITY", "0", "90", "-"),
                 table.lines()
@@ -270,11 +268,11 @@ class MemberCommandTest {
         assertTrue(table.contains("\nnode1 leads for now: node2 has a slow disk\n"), table);
         assertEquals(
                 "node1 leads already\nnode1 ignores higher priorities for 10 minutes\n",
-                run("leader", "node1", "--endpoint", node).out);
+                trivet("leader", "node1", "--endpoint", node).out());
         assertTrue(held.get());
 
         String equal = node(method -> new Answer(200, status.formatted(90, "")));
-        assertTrue(run("status", "--endpoint", equal).out.contains(" BEHIND\n"));
+        assertTrue(trivet("status", "--endpoint", equal).out().contains(" BEHIND\n"));
     }
 
     @Test
@@ -286,7 +284,9 @@ class MemberCommandTest {
                     {"leader":"node1","members":[{"id":"node1","role":"leader","leader_priority":50},
                     {"id":"node2","role":"unreachable"}]}""");
         });
-        assertEquals("node1 leads already\n", run("leader", "node1", "--endpoint", node).out);
+        assertEquals(
+                "node1 leads already\n",
+                trivet("leader", "node1", "--endpoint", node).out());
         assertTrue(held.get());
     }
 
@@ -302,7 +302,7 @@ class MemberCommandTest {
         });
         assertEquals(
                 "node2 leads now, and node1 follows\nnode2 ignores higher priorities for 10 minutes\n",
-                run("leader", "node2", "--endpoint", node).out);
+                trivet("leader", "node2", "--endpoint", node).out());
         assertEquals(2, transfers.get());
     }
 
@@ -360,12 +360,5 @@ class MemberCommandTest {
 
     private String node(Function<String, Answer> answers) {
         return nodes.start(request -> answers.apply(request.getRequestMethod().toString()));
-    }
-
-    private static Ended run(String... line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Main.run(new PrintWriter(out), new PrintWriter(err, true), line);
-        return new Ended(code, out.toString(), err.toString());
     }
 }

@@ -1,15 +1,13 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,9 +120,6 @@ class MemberSyncClusterTest extends ChangingCluster {
         if (!line.contains("--wait")) {
             line.addAll(List.of("--wait", "60s"));
         }
-        StringWriter out = new StringWriter();
-        assertEquals(
-                code, Main.run(new PrintWriter(out), new PrintWriter(out), line.toArray(String[]::new)), out::toString);
-        return out.toString();
+        return trivet(line.toArray(String[]::new)).expect(code).all();
     }
 }

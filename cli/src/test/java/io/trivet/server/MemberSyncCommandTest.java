@@ -1,14 +1,11 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.PlayedNodes.Answer;
-import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,8 +113,6 @@ class MemberSyncCommandTest {
         String[] line = Stream.concat(
                         Stream.of("member", "sync", "--wait", "30s", "--config", file.toString()), Stream.of(options))
                 .toArray(String[]::new);
-        StringWriter out = new StringWriter();
-        assertEquals(code, Main.run(new PrintWriter(out), new PrintWriter(out), line), out::toString);
-        assertTrue(out.toString().contains(text), out::toString);
+        trivet(line).expect(code, text);
     }
 }

@@ -1,5 +1,7 @@
 package io.trivet.server;
 
+import static io.trivet.server.Move.call;
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,14 +11,10 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.server.cli.Main;
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -43,8 +41,6 @@ class MigrateCommandTest {
     private TestNode etcd;
     private TestNode node;
 
-    private record Run(int code, String out, String err) {}
-
     @BeforeEach
     void start() throws Exception {
         etcd = new TestNode(folder.resolve("etcd"), "cluster_id=old");
@@ -64,26 +60,13 @@ class MigrateCommandTest {
         node.close();
     }
 
-    private static JsonNode call(TestNode node, String path, String body, String... headers) throws IOException {
-        HttpResponse<String> response = node.send("POST", "/v3/" + path, body.replace('\'', '"'), headers);
-        assertEquals(200, response.statusCode(), response.body());
-        return JSON.readTree(response.body());
-    }
-
-    private static String content(TestNode node) throws IOException {
+    private static String content(TestNode node) {
         JsonNode all = call(node, "kv/range", ALL);
         return all.at("/header/revision") + " " + all.path("kvs");
     }
 
-    private static Run run(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Main.run(new PrintWriter(out), new PrintWriter(err), arguments);
-        return new Run(code, out.toString(), err.toString());
-    }
-
     private Run migrate(String... options) {
-        return run(Stream.concat(
+        return trivet(Stream.concat(
                         Stream.of("migrate", "--from=127.0.0.1:" + etcd.port(), "--endpoint=127.0.0.1:" + node.port()),
                         Stream.of(options))
                 .toArray(String[]::new));
@@ -95,8 +78,8 @@ class MigrateCommandTest {
     }
 
     private static void requireRefusal(String words, Run run) {
-        assertEquals(9, run.code, run::toString);
-        assertTrue(run.err.contains(words) && run.err.lines().count() == 1, run::toString);
+        run.fails(9);
+        assertTrue(run.err().contains(words) && run.err().lines().count() == 1, run::toString);
     }
 
     private void awaitEqual() throws Exception {
@@ -105,8 +88,7 @@ class MigrateCommandTest {
 
     @Test
     void when_aMigrationIsFollowedAndFinished_then_theClusterGoesOnWhereEtcdWas() throws Exception {
-        CompletableFuture<Run> following =
-                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        CompletableFuture<Run> following = CompletableFuture.supplyAsync(this::migrate, OwnThread::run);
         awaitEqual();
         etcd.send("DELETE", "/v1/kv?prefix=1", null);
         node.crashAndRestart();
@@ -116,9 +98,8 @@ class MigrateCommandTest {
         HttpResponse<String> refused = node.send("PUT", "/v1/kv/2", "x");
         assertTrue(refused.statusCode() == 503 && refused.body().contains("\"migrating\""), refused.body());
 
-        Run finished = finish();
-        assertEquals(0, finished.code, finished::toString);
-        assertEquals(0, following.get(1, TimeUnit.MINUTES).code);
+        finish().succeeds();
+        assertEquals(0, following.get(1, TimeUnit.MINUTES).code());
         assertEquals(content(etcd), content(node));
         assertTrue(call(node, "lease/timetolive", "{'ID':7}").path("TTL").asLong() > 400);
         assertEquals(
@@ -130,8 +111,7 @@ class MigrateCommandTest {
     /** etcd may be lost at any moment, and a restore of the copy would then let the record expire at once. */
     @Test
     void when_aRecordIsFollowed_then_itsLeaseHasItsTtlAlready() throws Exception {
-        CompletableFuture<Run> following =
-                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        CompletableFuture<Run> following = CompletableFuture.supplyAsync(this::migrate, OwnThread::run);
         awaitEqual();
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         for (int lease = 100; lease < 130; lease++) {
@@ -144,28 +124,25 @@ class MigrateCommandTest {
             } while (copy.path("keys").isEmpty());
             assertEquals(600, copy.path("grantedTTL").asLong());
         }
-        assertEquals(0, finish().code);
-        assertEquals(0, following.get(1, TimeUnit.MINUTES).code);
+        finish().succeeds();
+        assertEquals(0, following.get(1, TimeUnit.MINUTES).code());
     }
 
     @Test
     void when_anotherCommandAborts_then_theFirstDoesNotTakeThatForAFinish() throws Exception {
-        CompletableFuture<Run> following =
-                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        CompletableFuture<Run> following = CompletableFuture.supplyAsync(this::migrate, OwnThread::run);
         awaitEqual();
-        assertEquals(0, migrate("--abort").code);
+        migrate("--abort").succeeds();
         assertEquals(201, node.send("PUT", "/v1/kv/own", "x").statusCode());
-        Run ended = following.get(1, TimeUnit.MINUTES);
-        assertTrue(ended.code == 9 && ended.err.contains("aborted"), ended::toString);
+        following.get(1, TimeUnit.MINUTES).fails(9, "aborted");
     }
 
     @Test
     void when_aWatchResumesAfterAnAbort_then_bothApisReportItAsCompacted() throws Exception {
-        CompletableFuture<Run> following =
-                CompletableFuture.supplyAsync(this::migrate, task -> new Thread(task).start());
+        CompletableFuture<Run> following = CompletableFuture.supplyAsync(this::migrate, OwnThread::run);
         awaitEqual();
         long next = call(node, "kv/range", ALL).at("/header/revision").asLong() + 1;
-        assertEquals(0, migrate("--abort").code);
+        migrate("--abort").succeeds();
         etcd.send("PUT", "/v1/kv/2", "later");
         following.get(1, TimeUnit.MINUTES);
         node.send("PUT", "/v1/kv/2", "own");
@@ -203,15 +180,13 @@ class MigrateCommandTest {
         assertEquals(
                 600,
                 call(node, "lease/timetolive", "{'ID':7}").path("grantedTTL").asLong());
-        Run finished = finish("--from-user=root:r", "--skip-users");
-        assertTrue(
-                finished.code == 0 && finished.out.contains("users and roles do not come along"), finished::toString);
+        finish("--from-user=root:r", "--skip-users").succeeds("users and roles do not come along");
     }
 
     @Test
     void when_programsStillWrite_then_itRefusesAndChangesNothing() throws Exception {
-        CompletableFuture<Run> finishing = CompletableFuture.supplyAsync(
-                () -> migrate("--finish", "--quiet-for=60s"), task -> new Thread(task).start());
+        CompletableFuture<Run> finishing =
+                CompletableFuture.supplyAsync(() -> migrate("--finish", "--quiet-for=60s"), OwnThread::run);
         while (!finishing.isDone()) {
             etcd.send("PUT", "/v1/kv/busy", "x");
         }
@@ -229,25 +204,24 @@ class MigrateCommandTest {
         assertEquals(503, node.send("PUT", "/v1/kv/own", "x").statusCode());
 
         assertEquals(503, node.send("GET", "/v1/snapshot", null).statusCode());
-        Run saved = run("snapshot", "save", folder.resolve("part").toString(), "--data-dir=" + node.crashImage());
-        assertTrue(saved.code != 0 && saved.err.contains("only a part of etcd's keys"), saved::toString);
+        Run saved = trivet("snapshot", "save", folder.resolve("part").toString(), "--data-dir=" + node.crashImage());
+        assertTrue(saved.code() != 0 && saved.err().contains("only a part of etcd's keys"), saved::toString);
 
-        assertEquals(0, migrate("--abort").code);
+        migrate("--abort").succeeds();
         assertTrue(call(node, "kv/range", ALL).path("kvs").isEmpty());
         etcd.send("DELETE", "/v1/kv/large", null);
-        Run finished = finish();
-        assertEquals(0, finished.code, finished::toString);
+        finish().succeeds();
         assertEquals(content(etcd), content(node));
     }
 
     @Test
     void when_theCommandLineNamesTheWrongSide_then_oneSentenceSaysSo() throws Exception {
         String own = "127.0.0.1:" + node.port();
-        requireRefusal("name the same cluster", run("migrate", "--from", own, "--endpoint", own));
+        requireRefusal("name the same cluster", trivet("migrate", "--from", own, "--endpoint", own));
         requireRefusal(
                 "etcd is unavailable: http://127.0.0.1:",
-                run("migrate", "--from", "127.0.0.1:" + FreePorts.some(1).get(0), "--endpoint", own));
-        assertEquals(2, run("migrate", "--endpoint", own).code);
+                trivet("migrate", "--from", "127.0.0.1:" + FreePorts.some(1).get(0), "--endpoint", own));
+        trivet("migrate", "--endpoint", own).fails(2);
         for (int i = 0; i < 30; i++) {
             node.send("PUT", "/v1/kv/own", "x");
             node.send("DELETE", "/v1/kv/own", null);
@@ -265,8 +239,7 @@ class MigrateCommandTest {
         call(node, "auth/user/add", "{'name':'eve','password':'e'}");
         requireRefusal("the cluster has users or roles of its own", finish("--from-user=root:pässword"));
         call(node, "auth/user/delete", "{'name':'eve'}");
-        Run finished = finish("--from-user=root", "--from-password-file=" + password);
-        assertEquals(0, finished.code, finished::toString);
+        finish("--from-user=root", "--from-password-file=" + password).succeeds();
 
         assertEquals(401, node.send("GET", "/v1/kv/2", null).statusCode());
         assertEquals(
@@ -299,15 +272,14 @@ class MigrateCommandTest {
         }
         assertEquals(
                 31,
-                JSON.readTree(run("snapshot", "inspect", "--json", file.toString()).out)
+                JSON.readTree(trivet("snapshot", "inspect", "--json", file.toString())
+                                .out())
                         .path("keys")
                         .asInt());
-        assertEquals(0, run("snapshot", "verify", file.toString()).code);
+        trivet("snapshot", "verify", file.toString()).succeeds();
         node.close();
-        Run restored =
-                run("restore", file.toString(), "--config", node.configFile().toString(), "--move-aside");
-        assertEquals(0, restored.code, restored::toString);
-        assertTrue(restored.out.contains("authentication is off in this file"), restored::toString);
+        trivet("restore", file.toString(), "--config", node.configFile().toString(), "--move-aside")
+                .succeeds("authentication is off in this file");
         node.start();
         node.awaitReady();
 

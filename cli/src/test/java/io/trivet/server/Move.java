@@ -118,8 +118,8 @@ final class Move implements AutoCloseable {
         assertEquals(2, response.statusCode() / 100, response.body());
     }
 
-    static JsonNode call(TestNode node, String path, String body) {
-        HttpResponse<String> response = node.send("POST", "/v3/" + path, body.replace('\'', '"'));
+    static JsonNode call(TestNode node, String path, String body, String... headers) {
+        HttpResponse<String> response = node.send("POST", "/v3/" + path, body.replace('\'', '"'), headers);
         assertEquals(200, response.statusCode(), response.body());
         try {
             return JSON.readTree(response.body());

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,9 +21,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,45 +34,32 @@ class RecordCommandTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
-
-    private record Ended(int code, byte[] bytes, String err) {
-        String out() {
-            return new String(bytes, StandardCharsets.UTF_8);
-        }
-    }
 
     @BeforeAll
     static void start() throws Exception {
         node = TestNode.settled(folder.resolve("node"));
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
+    private static Run run(InputStream in, boolean isInteractive, String... arguments) {
+        return trivet(in, new ByteArrayOutputStream(), isInteractive, Run.at(node, arguments));
     }
 
-    private static Ended run(InputStream in, boolean isInteractive, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(1, List.of("--endpoint", node.uri("").toString()));
+    private static byte[] valueOf(String key) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StringWriter err = new StringWriter();
-        int code = Main.run(
-                new Terminal(in, out, isInteractive),
-                new PrintWriter(err),
-                new PrintWriter(err),
-                all.toArray(String[]::new));
-        return new Ended(code, out.toByteArray(), err.toString());
+        trivet(InputStream.nullInputStream(), out, false, Run.at(node, "get", key))
+                .succeeds();
+        return out.toByteArray();
     }
 
-    private static Ended run(String... arguments) {
+    private static Run run(String... arguments) {
         return run(InputStream.nullInputStream(), false, arguments);
     }
 
     private static String out(String... arguments) {
-        Ended ended = run(arguments);
-        assertEquals(0, ended.code, ended.err);
-        assertEquals("", ended.err);
+        Run ended = run(arguments).succeeds();
+        assertEquals("", ended.err());
         return ended.out();
     }
 
@@ -83,12 +69,12 @@ class RecordCommandTest {
         assertEquals("Grüße", out("get", "plain/a"));
 
         byte[] bytes = {0, (byte) 0xFF, '\r', '\n', 27};
-        assertEquals(0, run(new ByteArrayInputStream(bytes), false, "put", "plain/b", "-").code);
-        assertArrayEquals(bytes, run("get", "plain/b").bytes);
+        run(new ByteArrayInputStream(bytes), false, "put", "plain/b", "-").succeeds();
+        assertArrayEquals(bytes, valueOf("plain/b"));
 
         Path file = Files.write(folder.resolve("value"), bytes);
         assertEquals("", out("put", "plain/c", "@" + file));
-        assertArrayEquals(bytes, run("get", "plain/c").bytes);
+        assertArrayEquals(bytes, valueOf("plain/c"));
 
         assertEquals("", out("put", "plain/d", "--literal", "-"));
         assertEquals("-", out("get", "plain/d"));
@@ -99,7 +85,7 @@ class RecordCommandTest {
     @Test
     void when_aPersonGetsAValue_then_itDoesNothingToTheTerminal() {
         out("put", "person/a", "two\nlines \u001b[2J");
-        Ended shown = run(InputStream.nullInputStream(), true, "get", "person/a");
+        Run shown = run(InputStream.nullInputStream(), true, "get", "person/a");
         assertEquals("two\nlines \\x1b[2J\n", shown.out());
 
         out("put", "person/b", "\u009b2J");
@@ -118,7 +104,7 @@ class RecordCommandTest {
     }
 
     /** Without a buffer, the first write fails, as it does for long output. */
-    private static Ended runUnwritable(String error, boolean isBuffered, String line) {
+    private static Run runUnwritable(String error, boolean isBuffered, String line) {
         OutputStream out = new StandardOutput(new OutputStream() {
             @Override
             public void write(int character) throws IOException {
@@ -134,7 +120,7 @@ class RecordCommandTest {
                 new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8),
                 new PrintWriter(err),
                 (line + " --endpoint " + node.uri("")).split(" ", -1));
-        return new Ended(code, new byte[0], err.toString());
+        return new Run(code, "", err.toString());
     }
 
     @ParameterizedTest
@@ -156,49 +142,42 @@ class RecordCommandTest {
     void when_theReaderHasLeft_then_onlyAnExportFails_butAFullDiskFailsAll(int code, String line) {
         run("put", "pipe/a", "1");
         for (boolean isBuffered : new boolean[] {false, true}) {
-            Ended closed = runUnwritable("Broken pipe", isBuffered, line);
-            assertEquals(code, closed.code, closed.err);
-            assertEquals(code != 6, closed.err.isEmpty(), closed.err);
-            Ended full = runUnwritable("No space left on device", isBuffered, line);
-            assertEquals(6, full.code);
-            assertTrue(full.err.contains("No space left"), full.err);
+            Run closed = runUnwritable("Broken pipe", isBuffered, line);
+            assertEquals(code, closed.code(), closed.err());
+            assertEquals(code != 6, closed.err().isEmpty(), closed.err());
+            runUnwritable("No space left on device", isBuffered, line).fails(6, "No space left");
         }
     }
 
     @Test
     void when_thereIsNoSuchKey_then_theCodeTellsItFromAFailure() {
-        Ended missing = run("get", "no/key");
-        assertEquals(1, missing.code);
-        assertEquals("trivet: there is no key no/key", missing.err.strip());
-        assertEquals(0, missing.bytes.length);
-        assertEquals("", run("get", "no/key", "--quiet").err);
+        Run missing = run("get", "no/key").fails(1);
+        assertEquals("trivet: there is no key no/key", missing.err().strip());
+        assertEquals("", missing.out());
+        assertEquals("", run("get", "no/key", "--quiet").err());
 
-        assertEquals(2, run("get").code);
-        assertEquals(2, run("list", "--limit", "-1").code);
-        assertEquals(2, run("watch", "--limit", "0").code);
-        StringWriter err = new StringWriter();
-        assertEquals(2, Main.run(new PrintWriter(err), new PrintWriter(err), "get", "a", "--config", "missing.yaml"));
-        err.getBuffer().setLength(0);
-        int code = Main.run(new PrintWriter(err), new PrintWriter(err), "get", "a", "--endpoint", "127.0.0.1:1");
-        assertEquals(9, code, err::toString);
-        assertTrue(err.toString().startsWith("trivet: no node answers at http://127.0.0.1:1"), err::toString);
+        run("get").fails(2);
+        run("list", "--limit", "-1").fails(2);
+        run("watch", "--limit", "0").fails(2);
+        trivet("get", "a", "--config", "missing.yaml").fails(2);
+        String err = trivet("get", "a", "--endpoint", "127.0.0.1:1").fails(9).err();
+        assertTrue(err.startsWith("trivet: no node answers at http://127.0.0.1:1"), err);
     }
 
     @Test
     void when_aConditionDoesNotHold_then_nothingIsWrittenAndTheCodeSaysSo() {
         assertEquals("", out("put", "cond/a", "1", "--if-absent"));
-        Ended refused = run("put", "cond/a", "2", "--if-absent");
-        assertEquals(1, refused.code);
-        assertTrue(refused.err.startsWith("trivet: nothing is written"), refused.err);
-        assertEquals(1, run("put", "cond/b", "2", "--if-present").code);
+        Run refused = run("put", "cond/a", "2", "--if-absent").fails(1);
+        assertTrue(refused.err().startsWith("trivet: nothing is written"), refused.err());
+        run("put", "cond/b", "2", "--if-present").fails(1);
 
         String revision = out("put", "cond/a", "3", "--if-present", "--json").replaceAll("[^0-9]", "");
         assertEquals("", out("put", "cond/a", "4", "--if-revision", revision));
-        assertEquals(1, run("put", "cond/a", "5", "--if-revision", revision).code);
-        assertEquals(1, run("delete", "cond/a", "--if-revision", revision).code);
+        run("put", "cond/a", "5", "--if-revision", revision).fails(1);
+        run("delete", "cond/a", "--if-revision", revision).fails(1);
         assertEquals("4", out("get", "cond/a"));
         assertEquals("3", out("get", "cond/a", "--revision", revision));
-        assertEquals(2, run("put", "cond/a", "5", "--if-absent", "--if-present").code);
+        run("put", "cond/a", "5", "--if-absent", "--if-present").fails(2);
     }
 
     @Test
@@ -209,7 +188,7 @@ class RecordCommandTest {
         assertEquals("{\"deleted\":1}\n", out("delete", "gone/a", "--json"));
         assertEquals("{\"deleted\":0}\n", out("delete", "gone/a", "--json"));
         assertEquals("{\"deleted\":2}\n", out("delete", "gone/", "--prefix", "--json"));
-        assertEquals(2, run("delete", "", "--prefix").code);
+        run("delete", "", "--prefix").fails(2);
         assertEquals("", out("list", "gone/"));
     }
 
@@ -229,7 +208,7 @@ class RecordCommandTest {
         assertTrue(json.startsWith("{\"key\":\"list/a/1\",\"value\":\"one\",\"content_type\":\"text/plain"), json);
         assertTrue(json.contains("\"ttl\":\""), json);
 
-        Ended shown = run(InputStream.nullInputStream(), true, "list", "list/b");
+        Run shown = run(InputStream.nullInputStream(), true, "list", "list/b");
         assertEquals("list/b\t" + "x".repeat(100) + "…\n", shown.out());
     }
 
@@ -249,28 +228,22 @@ class RecordCommandTest {
         try (RandomAccessFile large = new RandomAccessFile(file.toFile(), "rw")) {
             large.setLength(10L << 30);
         }
-        Ended refused = run("put", "large", "@" + file);
-        assertEquals(2, refused.code);
-        assertTrue(refused.err.contains("more than 16 MiB"), refused.err);
+        run("put", "large", "@" + file).fails(2, "more than 16 MiB");
     }
 
     @Test
     void when_theCommandLineIsWrong_then_whatIsWrongStandsAtTheEnd() {
-        Ended missing = run("put", "mistake/a", "@nofile");
-        assertEquals(2, missing.code);
+        Run missing = run("put", "mistake/a", "@nofile").fails(2);
         assertEquals(
                 "cannot read nofile: there is no such file or folder\nSee trivet put --help\n",
-                missing.err.replace("\r", ""));
-        assertTrue(run("put", "mistake/a", "b", "--if-absnt").err.contains("--if-absent"));
+                missing.err().replace("\r", ""));
+        assertTrue(run("put", "mistake/a", "b", "--if-absnt").err().contains("--if-absent"));
     }
 
     @Test
     void when_aShellAsksForCompletion_then_itLearnsTheCommands() {
-        StringWriter script = new StringWriter();
-        PrintWriter out = new PrintWriter(script);
-        assertEquals(0, Main.run(out, out, "completion"));
-        String text = script.toString();
-        assertTrue(text.contains("--if-absent") && text.contains("complete -F"), text);
+        String text =
+                trivet("completion").succeeds("--if-absent", "complete -F").out();
         assertFalse(text.contains("+o default"), "files are not completed");
     }
 }

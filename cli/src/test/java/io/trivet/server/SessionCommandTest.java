@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,22 +8,17 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.cli.Main;
-import io.trivet.server.cli.records.Terminal;
 import io.trivet.testing.JavaProcess;
 import io.trivet.testing.Poll;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +33,7 @@ class SessionCommandTest {
     @TempDir
     private static Path shared;
 
+    @AutoClose
     private static TestNode node;
 
     @TempDir
@@ -44,43 +41,27 @@ class SessionCommandTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    private record Ended(int code, String out, String err) {}
-
     @BeforeAll
     static void start() throws Exception {
         node = TestNode.settled(shared.resolve("node"));
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
+    private static Run run(InputStream in, ByteArrayOutputStream out, boolean isInteractive, String... arguments) {
+        return trivet(in, out, isInteractive, Run.at(node, arguments));
     }
 
-    private static Ended run(InputStream in, ByteArrayOutputStream out, boolean isInteractive, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(1, List.of("--endpoint", node.uri("").toString()));
-        StringWriter err = new StringWriter();
-        int code = Main.run(
-                new Terminal(in, out, isInteractive),
-                new PrintWriter(err),
-                new PrintWriter(err),
-                all.toArray(String[]::new));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString());
-    }
-
-    private static Ended run(String... arguments) {
+    private static Run run(String... arguments) {
         return run(InputStream.nullInputStream(), new ByteArrayOutputStream(), false, arguments);
     }
 
-    private CompletableFuture<Ended> runBeside(String... arguments) {
+    private CompletableFuture<Run> runBeside(String... arguments) {
         return CompletableFuture.supplyAsync(
                 () -> run(InputStream.nullInputStream(), out, false, arguments), OwnThread::run);
     }
 
     private static String put(String key, String value) {
-        Ended ended = run("put", key, "--json", "--", value);
-        assertEquals(0, ended.code, ended.err);
-        return ended.out.replaceAll("[^0-9]", "");
+        Run ended = run("put", key, "--json", "--", value).succeeds();
+        return ended.out().replaceAll("[^0-9]", "");
     }
 
     private String text(String name) throws Exception {
@@ -106,17 +87,20 @@ class SessionCommandTest {
     void when_changesAreWatched_then_eachIsALine() {
         String first = put("watch/a", "one\ttwo");
         put("watch/ab", "x");
-        assertEquals(0, run("delete", "watch/a").code);
+        run("delete", "watch/a").succeeds();
 
         String time = "[0-9-]{10}T[0-9:.]+Z";
-        String lines = run("watch", "watch/", "--from", first, "--limit", "3").out;
-        assertEquals(lines, run("watch", "watch/", "--from", "oldest", "--limit", "3").out);
-        assertEquals(2, run("watch", "--from", "first").code);
+        String lines = run("watch", "watch/", "--from", first, "--limit", "3").out();
+        assertEquals(
+                lines,
+                run("watch", "watch/", "--from", "oldest", "--limit", "3").out());
+        run("watch", "--from", "first").fails(2);
         assertTrue(
                 lines.matches(
                         time + "\tput\twatch/a\tone\\\\ttwo\n" + time + "\tput\twatch/ab\tx\n-\tdelete\twatch/a\n"),
                 lines);
-        String json = run("watch", "watch/a", "--exact", "--from", first, "--limit", "2", "--json").out;
+        String json = run("watch", "watch/a", "--exact", "--from", first, "--limit", "2", "--json")
+                .out();
         assertTrue(
                 json.startsWith("{\"revision\":" + first + ",\"type\":\"put\",\"key\":\"watch/a\",\"value\":"), json);
         assertTrue(json.endsWith(",\"type\":\"delete\",\"key\":\"watch/a\"}\n"), json);
@@ -125,11 +109,11 @@ class SessionCommandTest {
     @Test
     void when_aWatchBeginsWithWhatThereIs_then_eachChangeIsThereAtOnce() throws Exception {
         put("live/a", "1");
-        CompletableFuture<Ended> watch = runBeside("watch", "live/", "--initial", "--limit", "2");
+        CompletableFuture<Run> watch = runBeside("watch", "live/", "--initial", "--limit", "2");
         Poll.until(() -> out.toString(StandardCharsets.UTF_8).endsWith("\tput\tlive/a\t1\n"));
         put("live/b", "2");
-        assertTrue(watch.get().out.endsWith("\tput\tlive/b\t2\n"), out::toString);
-        assertEquals(0, watch.get().code);
+        assertTrue(watch.get().out().endsWith("\tput\tlive/b\t2\n"), out::toString);
+        assertEquals(0, watch.get().code());
     }
 
     @Test
@@ -138,34 +122,29 @@ class SessionCommandTest {
                 + " \"then\": [{\"op\": \"put\", \"key\": \"txn/boss\", \"value\": \"ann\"}],\r\n"
                 + " \"else\": [{\"op\": \"get\", \"key\": \"txn/boss\"}]}";
         Path file = Files.write(folder.resolve("txn.json"), ("\uFEFF" + json).getBytes(StandardCharsets.UTF_16LE));
-        Ended first = run("txn", "@" + file);
-        assertEquals(0, first.code, first.err);
-        assertTrue(first.out.startsWith("{\"succeeded\":true,\"revision\":"), first.out);
+        Run first = run("txn", "@" + file).succeeds();
+        assertTrue(first.out().startsWith("{\"succeeded\":true,\"revision\":"), first.out());
 
         InputStream in = new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8));
-        Ended second = run(in, out, true, "txn", "-");
-        assertEquals(1, second.code);
-        assertEquals("the comparisons do not hold; instead:\nget txn/boss: ann\n", second.out);
+        Run second = run(in, out, true, "txn", "-").fails(1);
+        assertEquals("the comparisons do not hold; instead:\nget txn/boss: ann\n", second.out());
 
-        Ended wrong = run("txn", "{\"then\": [{\"op\": \"put\", \"key\": \"txn/boss\"}]}");
-        assertEquals(9, wrong.code);
-        assertTrue(wrong.err.contains("answers 400: ") && wrong.err.contains("value"), wrong.err);
+        run("txn", "{\"then\": [{\"op\": \"put\", \"key\": \"txn/boss\"}]}").fails(9, "answers 400: ", "value");
     }
 
     @Test
     void when_aCommandNeedsALock_then_itHasThatUntilItEnds() throws Exception {
         String script = "echo \"$TRIVET_LOCK $TRIVET_LOCK_KEY\" > " + folder + "/got; " + awaitGo() + "; exit 7";
-        CompletableFuture<Ended> first = runBeside("lock", "lock/a b", "--value", "me", "--", "sh", "-c", script);
+        CompletableFuture<Run> first = runBeside("lock", "lock/a b", "--value", "me", "--", "sh", "-c", script);
         Poll.until(() -> Files.exists(folder.resolve("got")));
-        Ended second = run("lock", "lock/a b", "--wait", "0", "--", "false");
-        assertEquals(1, second.code);
-        assertEquals("trivet: lock/a b is locked, by me", second.err.strip());
+        Run second = run("lock", "lock/a b", "--wait", "0", "--", "false").fails(1);
+        assertEquals("trivet: lock/a b is locked, by me", second.err().strip());
 
         Files.createFile(folder.resolve("go"));
-        assertEquals(7, first.get().code, () -> first.join().err);
+        assertEquals(7, first.get().code(), () -> first.join().err());
         assertTrue(text("got").matches("lock/a%20b;token=[0-9]+ lock/a b"), text("got"));
-        assertEquals(1, run("get", "lock/a b").code);
-        assertEquals(137, run("lock", "lock/a b", "--wait", "0", "--", "sh", "-c", "kill -9 $$").code);
+        run("get", "lock/a b").fails(1);
+        run("lock", "lock/a b", "--wait", "0", "--", "sh", "-c", "kill -9 $$").fails(137);
     }
 
     /** In a process of its own, whose standard error the shell writes to. */
@@ -190,11 +169,13 @@ class SessionCommandTest {
     @Tag("gate")
     void when_theLockIsLost_then_allThatWasStartedIsKilled() throws Exception {
         String script = "trap '' TERM; sleep 60 & echo $! > " + folder + "/pid; wait; sleep 60";
-        CompletableFuture<Ended> lock = runBeside("lock", "lost/a", "--ttl", "5s", "--", "sh", "-c", script);
+        CompletableFuture<Run> lock = runBeside("lock", "lost/a", "--ttl", "5s", "--", "sh", "-c", script);
         ProcessHandle child = ProcessHandle.of(writtenPid()).orElseThrow();
-        assertEquals(0, run("delete", "lost/a").code);
-        assertEquals(11, lock.get().code, () -> lock.join().err);
-        assertTrue(lock.get().err.contains("the lock lost/a was lost"), lock.get().err);
+        run("delete", "lost/a").succeeds();
+        assertEquals(11, lock.get().code(), () -> lock.join().err());
+        assertTrue(
+                lock.get().err().contains("the lock lost/a was lost"),
+                lock.get().err());
         child.onExit().get(10, TimeUnit.SECONDS);
     }
 
@@ -217,7 +198,7 @@ class SessionCommandTest {
     private int runUntil(String sent, String received) {
         String script = "trap 'exit 9' " + received + "; kill -" + sent + " "
                 + ProcessHandle.current().pid() + "; " + awaitGo();
-        return run("lock", "signal/" + sent, "--", "sh", "-c", script).code;
+        return run("lock", "signal/" + sent, "--", "sh", "-c", script).code();
     }
 
     /** Of a terminal, by which {@code mvn} may have been started. */
@@ -237,56 +218,57 @@ class SessionCommandTest {
     @Test
     void when_aCommandIsToEnd_then_whatItRunsEndsToo() throws Exception {
         String script = "sleep 60 & echo $! > " + folder + "/pid; wait; wait";
-        CompletableFuture<Ended> lock = runBeside("lock", "end/a", "--", "sh", "-c", script);
+        CompletableFuture<Run> lock = runBeside("lock", "end/a", "--", "sh", "-c", script);
         ProcessHandle child = ProcessHandle.of(writtenPid()).orElseThrow();
         new ProcessBuilder(
                         "kill", "-TERM", String.valueOf(ProcessHandle.current().pid()))
                 .start();
-        assertEquals(143, lock.get().code, () -> lock.join().err);
+        assertEquals(143, lock.get().code(), () -> lock.join().err());
         child.onExit().get(10, TimeUnit.SECONDS);
     }
 
     @Test
     void when_aCommandLeavesSomethingRunning_then_theLockIsKeptUntilThatEnds() throws Exception {
         String script = "(" + awaitGo() + ") & echo $$ > " + folder + "/pid; exit 3";
-        CompletableFuture<Ended> lock = runBeside("lock", "rest/a", "--", "sh", "-c", script);
+        CompletableFuture<Run> lock = runBeside("lock", "rest/a", "--", "sh", "-c", script);
         long command = writtenPid();
         Poll.until(() -> ProcessHandle.of(command).isEmpty());
-        assertEquals(1, run("lock", "rest/a", "--wait", "0", "--", "true").code);
+        run("lock", "rest/a", "--wait", "0", "--", "true").fails(1);
         Files.createFile(folder.resolve("go"));
-        assertEquals(3, lock.get().code, () -> lock.join().err);
-        assertEquals(0, run("lock", "rest/a", "--", "true").code);
+        assertEquals(3, lock.get().code(), () -> lock.join().err());
+        run("lock", "rest/a", "--", "true").succeeds();
     }
 
     @Test
     void when_aValueIsEdited_then_onlyThatIsChanged() throws Exception {
-        assertEquals(0, run("put", "edit/a.yaml", "port: 1", "--ttl", "1h", "--content-type", "application/yaml").code);
+        run("put", "edit/a.yaml", "port: 1", "--ttl", "1h", "--content-type", "application/yaml")
+                .succeeds();
         String editor = "f() { ls -l \"$1\" > " + folder + "/file; echo 'port: 2' > \"$1\"; }; f";
-        Ended edited = run("edit", "edit/a.yaml", "--editor", editor);
-        assertEquals(0, edited.code, edited.err);
+        run("edit", "edit/a.yaml", "--editor", editor).succeeds();
         assertTrue(text("file").startsWith("-rw-------") && text("file").endsWith("/a.yaml"), text("file"));
         assertFalse(Files.exists(Path.of(text("file").replaceAll("^[^/]*", ""))), text("file"));
-        String json = run("get", "edit/a.yaml", "--json").out;
+        String json = run("get", "edit/a.yaml", "--json").out();
         assertTrue(json.contains("\"value\":\"port: 2\",\"content_type\":\"application/yaml\""), json);
         assertTrue(json.contains("\"ttl\":\"3"), json);
 
-        assertEquals(0, run("edit", "edit/new", "--editor", "printf 'a\\nb\\n' | cp /dev/stdin").code);
-        assertEquals("a\nb", run("get", "edit/new").out);
+        run("edit", "edit/new", "--editor", "printf 'a\\nb\\n' | cp /dev/stdin").succeeds();
+        assertEquals("a\nb", run("get", "edit/new").out());
     }
 
     @Test
     void when_thereIsNothingToSave_then_nothingIsWritten() {
         String revision = put("same/a", "1\n");
-        assertEquals(0, run("edit", "same/a", "--editor", "true").code);
-        Ended failed = run("edit", "same/a", "--editor", "false");
-        assertEquals(1, failed.code);
-        assertEquals("trivet: nothing is written: the editor has ended with 1", failed.err.strip());
-        assertTrue(run("get", "same/a", "--json").out.contains("\"mod_revision\":" + revision + ","));
+        run("edit", "same/a", "--editor", "true").succeeds();
+        Run failed = run("edit", "same/a", "--editor", "false").fails(1);
+        assertEquals(
+                "trivet: nothing is written: the editor has ended with 1",
+                failed.err().strip());
+        assertTrue(run("get", "same/a", "--json").out().contains("\"mod_revision\":" + revision + ","));
 
         put("same/bytes", "a\0b");
-        Ended refused = run("edit", "same/bytes", "--editor", "touch " + folder + "/opened");
-        assertEquals(1, refused.code);
-        assertTrue(refused.err.startsWith("trivet: same/bytes is no text"), refused.err);
+        Run refused = run("edit", "same/bytes", "--editor", "touch " + folder + "/opened");
+        refused.fails(1);
+        assertTrue(refused.err().startsWith("trivet: same/bytes is no text"), refused.err());
         assertFalse(Files.exists(folder.resolve("opened")));
     }
 
@@ -294,13 +276,13 @@ class SessionCommandTest {
     void when_somebodyElseWasQuicker_then_bothTextsAreKept() throws Exception {
         put("both/a", "old");
         String editor = "f() { echo mine > \"$1\"; touch " + folder + "/open; " + awaitGo() + "; }; f";
-        CompletableFuture<Ended> edit = runBeside("edit", "both/a", "--editor", editor);
+        CompletableFuture<Run> edit = runBeside("edit", "both/a", "--editor", editor);
         Poll.until(() -> Files.exists(folder.resolve("open")));
         put("both/a", "theirs");
         Files.createFile(folder.resolve("go"));
-        assertEquals(1, edit.get().code);
-        assertEquals("theirs", run("get", "both/a").out);
-        Path kept = Path.of(edit.get().err.strip().replaceAll("(?s).* ", ""));
+        assertEquals(1, edit.get().code());
+        assertEquals("theirs", run("get", "both/a").out());
+        Path kept = Path.of(edit.get().err().strip().replaceAll("(?s).* ", ""));
         assertEquals("mine\n", Files.readString(kept));
         Files.delete(kept);
         Files.delete(kept.getParent());

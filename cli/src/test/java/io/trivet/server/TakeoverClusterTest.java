@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Permission;
-import io.trivet.server.TakeoverCommandTest.Ended;
 import io.trivet.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,24 +46,24 @@ class TakeoverClusterTest {
         Files.writeString(
                 folder.resolve("reader"),
                 client.createToken("reader", Permission.readPrefix("")).secret());
-        Ended forbidden = takeover("reader", "--planned --voters n0");
+        Run forbidden = takeover("reader", "--planned --voters n0");
         assertTrue(forbidden.err().matches("trivet: no takeover: .*operate.*\n"), forbidden::toString);
         assertEquals(
-                new Ended(9, "", "trivet: no takeover: there is no member n7\n"),
+                new Run(9, "", "trivet: no takeover: there is no member n7\n"),
                 takeover("root", "--planned --voters n0,n7"));
         assertEquals(List.of("n0", "n1", "n2"), voters());
 
         AtomicBoolean isMoved = new AtomicBoolean();
         CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(() -> write(isMoved), OwnThread::run);
-        CompletableFuture<Ended> second =
+        CompletableFuture<Run> second =
                 CompletableFuture.supplyAsync(() -> takeover("root", "--planned --voters n0"), OwnThread::run);
-        for (Ended ended : List.of(takeover("root", "--planned --voters n0"), second.join())) {
+        for (Run ended : List.of(takeover("root", "--planned --voters n0"), second.join())) {
             assertTrue(ended.out().endsWith("the voters are n0, and n0 leads\n"), ended::toString);
         }
 
         client.addMember("down", "127.0.0.1:" + FreePorts.one(), "127.0.0.1:" + FreePorts.one());
-        Ended moved = takeover("root", "--planned --yes --voters n2,n1");
-        assertEquals(new Ended(0, """
+        Run moved = takeover("root", "--planned --yes --voters n2,n1");
+        assertEquals(new Run(0, """
                 down is an observer now
                 n1 votes now
                 n2 votes now
@@ -76,7 +75,7 @@ class TakeoverClusterTest {
         assertEquals((long) writes.join(), client.get("count").orElseThrow().version());
         assertEquals(List.of("n1", "n2"), voters());
         assertEquals(
-                new Ended(0, "nothing to do: the voters are n1, n2, and n1 leads\n", ""),
+                new Run(0, "nothing to do: the voters are n1, n2, and n1 leads\n", ""),
                 takeover("root", "--planned --voters n1,n2"));
     }
 
@@ -84,17 +83,16 @@ class TakeoverClusterTest {
     void when_theMajorityIsLost_then_twoCommandsAtOnceEndAlike_andTheLastMemberServes() throws Exception {
         start("raft.election_timeout=1s");
         client.put("k", "kept");
-        Ended early = takeover("root", "--yes --lost n0,n1");
+        Run early = takeover("root", "--yes --lost n0,n1");
         assertTrue(early.code() == 9 && early.err().contains("a majority of the voters answers"), early::toString);
         assertEquals("kept", client.get("k").orElseThrow().text()); // n2 has applied it
         cluster.stop(0);
         cluster.stop(1);
 
-        CompletableFuture<Ended> second =
+        CompletableFuture<Run> second =
                 CompletableFuture.supplyAsync(() -> takeover("root", "--yes --lost n1,n0"), OwnThread::run);
-        for (Ended ended : List.of(takeover("root", "--yes --lost n0,n1"), second.join())) {
-            assertEquals(0, ended.code(), ended::toString);
-            assertTrue(ended.out().contains("Left out:           n0, n1\n"), ended::toString);
+        for (Run ended : List.of(takeover("root", "--yes --lost n0,n1"), second.join())) {
+            ended.succeeds("Left out:           n0, n1\n");
         }
         assertEquals(200, cluster.ask(2, "GET", "/readyz", "").status());
         assertEquals("kept", client.get("k").orElseThrow().text());
@@ -120,7 +118,7 @@ class TakeoverClusterTest {
         return TestTls.SCHEME + "://127.0.0.1:" + cluster.port(2);
     }
 
-    private Ended takeover(String token, String options) {
+    private Run takeover(String token, String options) {
         return TakeoverCommandTest.run(
                 "", "takeover " + options + " --endpoint " + endpoint() + " --token-file " + folder.resolve(token));
     }

@@ -1,18 +1,16 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.PlayedNodes.Answer;
-import io.trivet.server.cli.Main;
-import io.trivet.server.cli.records.Terminal;
 import io.trivet.testing.FreePorts;
 import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -44,8 +42,6 @@ class TakeoverCommandTest {
     private final List<String> methods = new CopyOnWriteArrayList<>();
     private final AtomicInteger askedIfReady = new AtomicInteger();
 
-    record Ended(int code, String out, String err) {}
-
     @AfterEach
     void stop() {
         nodes.close();
@@ -53,8 +49,8 @@ class TakeoverCommandTest {
 
     @Test
     void when_theLostAreTyped_then_itTakesOver_andWaitsUntilTheClusterServes() {
-        Ended ended = run("c, a  b\r\nyes\r\n", "takeover --endpoint " + node(PLAN, DECIDED));
-        assertEquals(new Ended(0, """
+        Run ended = run("c, a  b\r\nyes\r\n", "takeover --endpoint " + node(PLAN, DECIDED));
+        assertEquals(new Run(0, """
                 Newest data:        e, revision 4711, last known to be up to date 12.4 s before
                 New cluster:        d, e
                 Left out:           a, b, c
@@ -83,9 +79,9 @@ class TakeoverCommandTest {
             a b c//     | the answer was not yes
             """)
     void when_theAnswersAreWrong_then_nothingIsSent(String typed, String sentence) {
-        Ended ended = run(typed.replace('/', '\n'), "takeover --endpoint " + node(PLAN));
-        assertEquals(9, ended.code);
-        assertEquals("trivet: no takeover: " + sentence + "\n", ended.err);
+        Run ended = run(typed.replace('/', '\n'), "takeover --endpoint " + node(PLAN));
+        ended.fails(9);
+        assertEquals("trivet: no takeover: " + sentence + "\n", ended.err());
         assertEquals(List.of("GET"), methods);
     }
 
@@ -97,19 +93,18 @@ class TakeoverCommandTest {
                 new Answer(0, ""),
                 problem(503, "starting"),
                 DECIDED);
-        Ended ended = run("", "takeover --yes --lost a,b,c --endpoint " + node);
-        assertEquals(0, ended.code, ended.err);
-        assertTrue(ended.out.startsWith("Waiting for up to 45 s: it says not_settled\nNewest data:"), ended.out);
+        Run ended = run("", "takeover --yes --lost a,b,c --endpoint " + node).succeeds();
+        assertTrue(ended.out().startsWith("Waiting for up to 45 s: it says not_settled\nNewest data:"), ended.out());
         assertEquals(List.of("POST", "POST", "POST", "POST", "POST"), methods);
     }
 
     @Test
     void when_anotherOperatorWasQuicker_then_theResultIsTheSame() {
         String node = node(problem(409, "majority_answers"));
-        Ended ended = run("", "takeover --lost c,b,a --endpoint " + node);
-        assertTrue(ended.code == 0 && ended.out.contains("The new cluster serves."), ended::toString);
-        assertEquals(9, run("", "takeover --lost d --endpoint " + node).code);
-        assertEquals(9, run("", "takeover --endpoint " + node).code);
+        Run ended = run("", "takeover --lost c,b,a --endpoint " + node);
+        assertTrue(ended.code() == 0 && ended.out().contains("The new cluster serves."), ended::toString);
+        run("", "takeover --lost d --endpoint " + node).fails(9);
+        run("", "takeover --endpoint " + node).fails(9);
     }
 
     @ParameterizedTest
@@ -120,20 +115,20 @@ class TakeoverCommandTest {
         "503, no_leader, use the root token"
     })
     void when_theNodeRefuses_then_itIsOneSentence(int status, String code, String says) {
-        Ended ended = run("", "takeover --yes --lost a --endpoint " + node(problem(status, code)));
-        assertEquals(9, ended.code);
-        assertTrue(ended.err.matches("trivet: no takeover: .*" + says + ".*\n"), ended.err);
+        Run ended = run("", "takeover --yes --lost a --endpoint " + node(problem(status, code)));
+        ended.fails(9);
+        assertTrue(ended.err().matches("trivet: no takeover: .*" + says + ".*\n"), ended.err());
         assertEquals(List.of("POST"), methods);
     }
 
     @Test
     void when_yesComesWithoutNames_then_noneAreShown_butAMajorityIs() {
-        Ended ended = run("a b c\n", "takeover --yes --endpoint " + node(PLAN));
+        Run ended = run("a b c\n", "takeover --yes --endpoint " + node(PLAN));
         assertEquals(
-                new Ended(2, "", "--yes needs --lost with the names of the lost members\nSee trivet takeover --help\n"),
+                new Run(2, "", "--yes needs --lost with the names of the lost members\nSee trivet takeover --help\n"),
                 ended);
         assertEquals(
-                new Ended(9, "", "trivet: no takeover: it says majority_answers\n"),
+                new Run(9, "", "trivet: no takeover: it says majority_answers\n"),
                 run("", "takeover --yes --endpoint " + node(problem(409, "majority_answers"))));
         assertFalse(methods.contains("POST"));
     }
@@ -149,7 +144,7 @@ class TakeoverCommandTest {
             """)
     void when_theOptionsDoNotFit_then_theCommandLineIsWrong(String options, String sentence) {
         assertEquals(
-                new Ended(2, "", sentence + "\nSee trivet takeover --help\n"),
+                new Run(2, "", sentence + "\nSee trivet takeover --help\n"),
                 run("", "takeover " + options + " --endpoint " + node(PLAN)));
     }
 
@@ -159,18 +154,17 @@ class TakeoverCommandTest {
         String starting = nodes.start(request -> problem(503, "starting"));
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String all = String.join(",", "127.0.0.1:" + silent.getLocalPort(), dead, starting, node(DECIDED));
-            Ended ended =
-                    assertTimeout(Duration.ofSeconds(9), () -> run("", "takeover --yes --lost a --endpoint " + all));
-            assertEquals(0, ended.code, ended.err);
+            assertTimeout(Duration.ofSeconds(9), () -> run("", "takeover --yes --lost a --endpoint " + all))
+                    .succeeds();
         }
         assertEquals(
-                new Ended(9, "", "trivet: no node answers at " + dead + "\n"),
+                new Run(9, "", "trivet: no node answers at " + dead + "\n"),
                 run("", "takeover --yes --lost a --endpoint " + dead));
     }
 
     @Test
     void when_theClusterComesFromATakeover_then_statusSaysSo() {
-        String shown = run("", "status --endpoint " + node(PLAN)).out;
+        String shown = run("", "status --endpoint " + node(PLAN)).out();
         assertTrue(
                 shown.contains("\nthis cluster comes from a takeover at 2026-01-31T12:00:00Z, after revision 4711,"
                         + " which left out a, b, c\n"),
@@ -194,14 +188,8 @@ class TakeoverCommandTest {
         });
     }
 
-    static Ended run(String typed, String line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        Terminal terminal = new Terminal(
-                new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
-                OutputStream.nullOutputStream(),
-                false);
-        int code = Main.run(terminal, new PrintWriter(out), new PrintWriter(err), line.split(" ", -1));
-        return new Ended(code, out.toString(), err.toString());
+    static Run run(String typed, String line) {
+        InputStream in = new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8));
+        return trivet(in, new ByteArrayOutputStream(), false, line.split(" ", -1));
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,13 +10,9 @@ import io.trivet.client.KeyValue;
 import io.trivet.client.Lease;
 import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.cli.Main;
-import io.trivet.server.cli.records.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,7 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,10 +63,11 @@ class TransferCommandTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
-    private static TrivetClient client;
 
-    private record Ended(int code, String out, String err) {}
+    @AutoClose
+    private static TrivetClient client;
 
     @BeforeAll
     static void start() throws Exception {
@@ -77,26 +75,11 @@ class TransferCommandTest {
         client = TrivetClient.builder(node.uri("").toString()).build();
     }
 
-    @AfterAll
-    static void stop() {
-        client.close();
-        node.close();
+    private static Run run(byte[] in, String... arguments) {
+        return trivet(new ByteArrayInputStream(in), new ByteArrayOutputStream(), false, Run.at(node, arguments));
     }
 
-    private static Ended run(byte[] in, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(1, List.of("--endpoint", node.uri("").toString()));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StringWriter err = new StringWriter();
-        int code = Main.run(
-                new Terminal(new ByteArrayInputStream(in), out, false),
-                new PrintWriter(err),
-                new PrintWriter(err),
-                all.toArray(String[]::new));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString());
-    }
-
-    private static Ended run(String... arguments) {
+    private static Run run(String... arguments) {
         return run(new byte[0], arguments);
     }
 
@@ -104,9 +87,9 @@ class TransferCommandTest {
     private static String imported(String file, String... options) {
         List<String> arguments = new ArrayList<>(List.of("import", "-"));
         arguments.addAll(List.of(options));
-        Ended ended = run(file.getBytes(StandardCharsets.UTF_8), arguments.toArray(String[]::new));
-        assertEquals(0, ended.code, ended.err);
-        return ended.out.strip();
+        Run ended = run(file.getBytes(StandardCharsets.UTF_8), arguments.toArray(String[]::new));
+        ended.succeeds();
+        return ended.out().strip();
     }
 
     private static Path file(String text) throws Exception {
@@ -114,9 +97,8 @@ class TransferCommandTest {
     }
 
     private static String export(String prefix) {
-        Ended ended = run("export", prefix);
-        assertEquals(0, ended.code, ended.err);
-        return ended.out;
+        Run ended = run("export", prefix).succeeds();
+        return ended.out();
     }
 
     private static KeyValue get(String key) {
@@ -162,22 +144,21 @@ class TransferCommandTest {
         List<String> live = export("lost/").lines().limit(2).toList();
         client.delete(Range.prefix("lost/"));
 
-        Ended exported = run("export", "lost/", "--backup", file);
-        assertEquals(0, exported.code, exported.err);
-        assertEquals(live, exported.out.lines().limit(2).toList());
-        assertEquals("2 new, 0 changed, 0 the same", imported(exported.out));
+        Run exported = run("export", "lost/", "--backup", file).succeeds();
+        assertEquals(live, exported.out().lines().limit(2).toList());
+        assertEquals("2 new, 0 changed, 0 the same", imported(exported.out()));
         assertEquals("two", get("lost/b").text());
 
-        Ended earlier = run("export", "lost/", "--backup", file, "--revision", Long.toString(before));
-        assertTrue(earlier.out.endsWith("\"count\":1}\n"), earlier.out);
-        Ended later = run("export", "lost/", "--backup", file, "--changed-after", Long.toString(before));
-        assertTrue(later.out.startsWith(live.get(1)) && later.out.endsWith("\"count\":1}\n"), later.out);
+        Run earlier = run("export", "lost/", "--backup", file, "--revision", Long.toString(before));
+        assertTrue(earlier.out().endsWith("\"count\":1}\n"), earlier.out());
+        Run later = run("export", "lost/", "--backup", file, "--changed-after", Long.toString(before));
+        assertTrue(later.out().startsWith(live.get(1)) && later.out().endsWith("\"count\":1}\n"), later.out());
         long newest = client.put("lost/a", "again");
-        Ended again = run("export", "lost/", "--changed-after", Long.toString(newest - 1));
-        assertTrue(again.out.contains("again") && again.out.endsWith("\"count\":1}\n"), again.out);
-        assertEquals(2, run("export", "--backup", file, "--revision", "999999").code);
-        assertEquals(2, run("export", "--tmp", folder.toString()).code);
-        assertEquals(8, run("export", "--backup", node.configFile().toString()).code);
+        Run again = run("export", "lost/", "--changed-after", Long.toString(newest - 1));
+        assertTrue(again.out().contains("again") && again.out().endsWith("\"count\":1}\n"), again.out());
+        run("export", "--backup", file, "--revision", "999999").fails(2);
+        run("export", "--tmp", folder.toString()).fails(2);
+        run("export", "--backup", node.configFile().toString()).fails(8);
         assertEquals(0, leftOvers());
     }
 
@@ -259,8 +240,7 @@ class TransferCommandTest {
         for (String text : List.of(export, CONSUL, ETCD)) {
             String saved = (hasMark ? "\uFEFF" : "") + text.replace("\n", "\r\n");
             Path file = Files.write(folder.resolve("windows"), saved.getBytes(Charset.forName(charset)));
-            Ended ended = run("import", file.toString(), "--prefix", prefix);
-            assertEquals(0, ended.code, ended.err);
+            run("import", file.toString(), "--prefix", prefix).succeeds();
         }
         assertEquals("Grüße 東京", get(prefix + "a").text());
         assertEquals("two\nlines", get(prefix + "b").text());
@@ -296,11 +276,10 @@ class TransferCommandTest {
     void when_aFileCannotBeImported_then_oneSentenceSaysWhyAndNothingIsWritten(String text, String why)
             throws Exception {
         Path file = file(text.replace("\\n", "\n"));
-        Ended refused = run("import", file.toString());
-        assertEquals(8, refused.code, refused.err);
-        assertTrue(refused.err.startsWith("trivet: " + file), refused.err);
-        assertTrue(refused.err.contains(why), refused.err);
-        assertTrue(refused.err.endsWith("Nothing is written\n"), refused.err);
+        Run refused = run("import", file.toString()).fails(8);
+        assertTrue(refused.err().startsWith("trivet: " + file), refused.err());
+        assertTrue(refused.err().contains(why), refused.err());
+        assertTrue(refused.err().endsWith("Nothing is written\n"), refused.err());
         assertEquals(0, client.count(Range.prefix("bad/")));
     }
 
@@ -311,10 +290,7 @@ class TransferCommandTest {
             lines.append("{\"key\":\"stream/").append(i).append("\",\"value\":\"\"}\n");
         }
         byte[] cut = lines.toString().getBytes(StandardCharsets.UTF_8);
-        Ended refused = run(cut, "import", "-");
-        assertEquals(8, refused.code);
-        assertTrue(refused.err.contains("is cut off, after 1500 records"), refused.err);
-        assertTrue(refused.err.contains("Until then: 1000 new"), refused.err);
+        run(cut, "import", "-").fails(8, "is cut off, after 1500 records", "Until then: 1000 new");
         assertEquals(1000, client.count(Range.prefix("stream/")));
         assertEquals("500 new, 0 changed, 1000 the same", imported(lines.toString(), "--partial"));
     }
@@ -325,15 +301,14 @@ class TransferCommandTest {
         String file = "[{\"key\":\"size/1\",\"flags\":0,\"value\":\"\"},{\"key\":\"size/2\",\"flags\":0,\"value\":\""
                 + large + "\"},{\"key\":\"size/3\",\"flags\":0,\"value\":\"\"}]";
         byte[] bytes = file.getBytes(StandardCharsets.UTF_8);
-        Ended tried = run(bytes, "import", "-", "--dry-run");
-        assertTrue(tried.err.startsWith("trivet: size/2: its value has more than 1 MiB"), tried.err);
+        Run tried = run(bytes, "import", "-", "--dry-run");
+        assertTrue(tried.err().startsWith("trivet: size/2: its value has more than 1 MiB"), tried.err());
 
-        Ended ended = run(bytes, "import", "-", "--json");
-        assertEquals(9, ended.code);
-        assertTrue(ended.err.startsWith("trivet: size/2: it is refused"), ended.err);
+        Run ended = run(bytes, "import", "-", "--json").fails(9);
+        assertTrue(ended.err().startsWith("trivet: size/2: it is refused"), ended.err());
         assertEquals(
                 "{\"dry_run\":false,\"new\":2,\"changed\":0,\"same\":0,\"kept\":0,\"left_out\":0,\"refused\":1}\n",
-                ended.out);
+                ended.out());
         assertEquals(2, client.count(Range.prefix("size/")));
     }
 
@@ -380,8 +355,8 @@ class TransferCommandTest {
 
         for (String file : List.of(
                 live,
-                run("export", "locked/", "--revision", before).out,
-                run("export", "locked/", "--backup", backup).out)) {
+                run("export", "locked/", "--revision", before).out(),
+                run("export", "locked/", "--backup", backup).out())) {
             assertEquals("1 new, 0 changed, 0 the same, 1 left out", imported(file));
             assertEquals(
                     200,
@@ -398,7 +373,7 @@ class TransferCommandTest {
                 {"key":"unmarked/price","value":"7"}
                 {"end":true,"revision":9,"count":2}
                 """;
-        assertTrue(run("import", file(old).toString(), "--dry-run").err.contains("--skip-ttl"));
+        assertTrue(run("import", file(old).toString(), "--dry-run").err().contains("--skip-ttl"));
         assertEquals("1 new, 0 changed, 0 the same, 1 left out", imported(old, "--skip-ttl"));
         assertFalse(client.get("unmarked/job").isPresent());
     }
@@ -406,6 +381,6 @@ class TransferCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"missing-file", "."})
     void when_thereIsNoSuchFile_then_itIsAMistakeInTheCommand(String name) {
-        assertEquals(2, run("import", name).code);
+        run("import", name).fails(2);
     }
 }

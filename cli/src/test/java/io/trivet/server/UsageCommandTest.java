@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,19 +8,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.cli.Main;
-import io.trivet.server.cli.records.Terminal;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,10 +27,11 @@ class UsageCommandTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
-    private static TrivetClient client;
 
-    private record Ended(int code, String out, String err) {}
+    @AutoClose
+    private static TrivetClient client;
 
     @BeforeAll
     static void start() throws Exception {
@@ -50,26 +45,13 @@ class UsageCommandTest {
         client.put("motd\u202e", "hi");
     }
 
-    @AfterAll
-    static void stop() {
-        client.close();
-        node.close();
-    }
-
-    private static Ended runAt(String endpoint, String... arguments) {
+    private static Run runAt(String endpoint, String... arguments) {
         List<String> all = new ArrayList<>(List.of("usage", "--endpoint", endpoint));
         all.addAll(List.of(arguments));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StringWriter err = new StringWriter();
-        int code = Main.run(
-                new Terminal(InputStream.nullInputStream(), out, false),
-                new PrintWriter(err),
-                new PrintWriter(err),
-                all.toArray(String[]::new));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString());
+        return trivet(all.toArray(String[]::new));
     }
 
-    private static Ended run(String... arguments) {
+    private static Run run(String... arguments) {
         return runAt(node.uri("").toString(), arguments);
     }
 
@@ -94,7 +76,7 @@ class UsageCommandTest {
                 The store's files take N of 1.0 TiB (limits.max_store) on the node that responded.
                 The last of this history goes after 99998 more revisions (retention.revisions), once it is 5m old (retention.min_age).
                 It goes sooner if space is short, or by: etcdctl compaction 6
-                """, run().out.replaceAll("take .* of", "take N of"));
+                """, run().out().replaceAll("take .* of", "take N of"));
     }
 
     @Test
@@ -102,15 +84,16 @@ class UsageCommandTest {
         ObjectNode api = (ObjectNode) JSON.readTree(
                 node.send("GET", "/v1/usage?prefix=/reg&depth=3&limit=2", null).body());
         assertEquals(100, api.at("/prefixes/0/rest/history_bytes").asInt(), api::toString);
-        ObjectNode printed = (ObjectNode) JSON.readTree(run("/reg", "--depth=3", "--limit=2", "--json", "--stale").out);
+        ObjectNode printed = (ObjectNode) JSON.readTree(
+                run("/reg", "--depth=3", "--limit=2", "--json", "--stale").out());
         assertEquals(api.without("files"), printed.without("files"));
 
         Path file = folder.resolve("backup.trivet");
         try (OutputStream backup = Files.newOutputStream(file)) {
             client.backup(backup);
         }
-        Ended saved = run("/reg", "--depth=3", "--limit=2", "--json", "--backup", file.toString());
-        assertEquals(api.without("retention"), JSON.readTree(saved.out), saved.err);
+        Run saved = run("/reg", "--depth=3", "--limit=2", "--json", "--backup", file.toString());
+        assertEquals(api.without("retention"), JSON.readTree(saved.out()), saved.err());
     }
 
     @Test
@@ -119,7 +102,8 @@ class UsageCommandTest {
                 {"revision":7,"prefix":"","keys":1,"bytes":2,"history_bytes":2,"prefixes":[],"records":[],
                  "history_revision":7,"retention":{"revisions_left":0,"min_age":"300000ms"}}""";
         try (PlayedNodes played = new PlayedNodes()) {
-            String out = runAt(played.start(request -> new PlayedNodes.Answer(200, usage))).out;
+            String out = runAt(played.start(request -> new PlayedNodes.Answer(200, usage)))
+                    .out();
             assertTrue(out.contains("only the keys that this token may read"), out);
             assertTrue(out.endsWith("except for the last write's by: etcdctl compaction 7\n"), out);
         }
@@ -128,9 +112,9 @@ class UsageCommandTest {
     @Test
     void when_inputIsWrong_then_itIsRefused() {
         for (String option : List.of("--depth=21", "--limit=0", "--tmp=x")) {
-            assertEquals(2, run(option).code, option);
+            assertEquals(2, run(option).code(), option);
         }
-        assertEquals(8, run("--backup", node.configFile().toString()).code);
+        run("--backup", node.configFile().toString()).fails(8);
         for (String query : List.of("depth=21", "depth=-1", "limit=201", "revision=1")) {
             assertEquals(400, node.send("GET", "/v1/usage?" + query, null).statusCode(), query);
         }
@@ -139,9 +123,8 @@ class UsageCommandTest {
     @Test
     void when_nodeLacksTheCall_then_theMessageSaysWhatToDo() {
         try (PlayedNodes older = new PlayedNodes()) {
-            Ended ended = runAt(older.start(request -> new PlayedNodes.Answer(404, "{\"code\":\"no_such_route\"}")));
-            assertEquals(9, ended.code);
-            assertTrue(ended.err.contains("needs release 0.7.0"), ended.err);
+            runAt(older.start(request -> new PlayedNodes.Answer(404, "{\"code\":\"no_such_route\"}")))
+                    .fails(9, "needs release 0.7.0");
         }
     }
 }

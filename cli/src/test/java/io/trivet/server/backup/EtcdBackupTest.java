@@ -1,5 +1,6 @@
 package io.trivet.server.backup;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,12 +12,10 @@ import io.trivet.etcd.Permission;
 import io.trivet.etcd.StoredRole;
 import io.trivet.etcd.StoredUser;
 import io.trivet.etcd.UserAddOptions;
-import io.trivet.server.cli.Main;
+import io.trivet.server.Run;
 import io.trivet.server.migration.EtcdFiles;
 import io.trivet.server.migration.RecordLimits;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,14 +117,8 @@ class EtcdBackupTest {
     /** Returns the warnings. */
     private List<String> restore() throws IOException {
         Path config = Files.writeString(folder.resolve("node.yaml"), "data_dir: " + folder.resolve("data"));
-        StringWriter err = new StringWriter();
-        int code = Main.run(
-                new PrintWriter(new StringWriter()),
-                new PrintWriter(err, true),
-                "restore",
-                write().toString(),
-                "--config=" + config);
-        assertEquals(0, code, err::toString);
-        return err.toString().lines().filter(line -> line.startsWith("warning")).toList();
+        Run restore =
+                trivet("restore", write().toString(), "--config=" + config).succeeds();
+        return restore.err().lines().filter(line -> line.startsWith("warning")).toList();
     }
 }

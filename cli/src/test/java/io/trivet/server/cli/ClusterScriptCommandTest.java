@@ -1,11 +1,10 @@
 package io.trivet.server.cli;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.Run;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -22,21 +21,12 @@ class ClusterScriptCommandTest {
                 members: [{id: node2, raft: "[::1]:7002", http: "[::1]:8002"}]
                 http: {tls: {certificate: http.crt, key: http.key}}
                 """);
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
 
-        int code = Main.run(
-                new PrintWriter(out),
-                new PrintWriter(err),
-                "cluster-script",
-                "settings",
-                invalid.toString(),
-                secure.toString());
+        Run settings = trivet("cluster-script", "settings", invalid.toString(), secure.toString());
 
-        assertEquals(2, code);
-        assertTrue(err.toString().contains("datadir: no such key"), err::toString);
+        settings.fails(2, "datadir: no such key");
         assertEquals(
                 "<id=node2|<lock=/data/of 2/LOCK|<raft=[::1]:7002|<http=[::1]:8002|<url=https://[::1]:8002|",
-                out.toString().replace("\0" + secure + ":", "<").replace('\0', '|'));
+                settings.out().replace("\0" + secure + ":", "<").replace('\0', '|'));
     }
 }

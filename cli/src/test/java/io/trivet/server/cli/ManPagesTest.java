@@ -1,12 +1,11 @@
 package io.trivet.server.cli;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,9 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a package installs beside the program: man pages and completions. */
 class ManPagesTest {
     private static String run(String... arguments) {
-        StringWriter text = new StringWriter();
-        assertEquals(0, Main.run(new PrintWriter(text), new PrintWriter(text), arguments), text::toString);
-        return text.toString();
+        return trivet(arguments).succeeds().all();
     }
 
     @Test

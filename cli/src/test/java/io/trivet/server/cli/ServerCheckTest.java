@@ -1,13 +1,13 @@
 package io.trivet.server.cli;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.NodeUser;
+import io.trivet.server.Run;
 import io.trivet.server.tls.CertificateAuthority;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,19 +22,8 @@ class ServerCheckTest {
     @TempDir
     private Path folder;
 
-    private final StringWriter out = new StringWriter();
-    private final StringWriter err = new StringWriter();
-
-    private int check(Path file, String override) {
-        return Main.run(
-                new PrintWriter(out),
-                new PrintWriter(err),
-                "server",
-                "--check",
-                "--config",
-                file.toString(),
-                "--set",
-                override);
+    private static Run check(Path file, String override) {
+        return trivet("server", "--check", "--config", file.toString(), "--set", override);
     }
 
     private Path file() throws Exception {
@@ -52,8 +41,8 @@ class ServerCheckTest {
     @Test
     void when_theConfigurationIsRight_then_itsMeaningIsSaid() throws Exception {
         Path file = file();
-        assertEquals(0, check(file, "raft.election_timeout=2s"), err::toString);
-        assertEquals("", err.toString());
+        Run run = check(file, "raft.election_timeout=2s").succeeds();
+        assertEquals("", run.err());
         assertEquals("""
                 configuration   %s
                 node            node2
@@ -64,26 +53,26 @@ class ServerCheckTest {
                 members         node1, HTTP 10.0.0.1:8001, Raft 10.0.0.1:7001
                                 node2, HTTP 10.0.0.2:8001, Raft 10.0.0.2:7001
                 not as default  raft.election_timeout: 2s (default 1s)
-                """.formatted(file, folder.resolve("data")), out.toString());
+                """.formatted(file, folder.resolve("data")), run.out());
         assertEquals(1, folder.toFile().list().length, "no folder is made");
     }
 
     @Test
     void when_theConfigurationIsWrong_then_allProblemsAreSaid() throws Exception {
         Path file = Files.writeString(file(), "colour: red\nraft: {election_timeout: soon}\n");
-        assertEquals(2, check(file, "limits.max_key=0"));
-        assertEquals("", out.toString());
-        assertTrue(err.toString().startsWith("trivet: " + file + ": 3 problems"), err::toString);
+        Run run = check(file, "limits.max_key=0").fails(2);
+        assertEquals("", run.out());
+        assertTrue(run.err().startsWith("trivet: " + file + ": 3 problems"), run.err());
     }
 
     @Test
     void when_theRootTokenIsMissing_then_thatIsSaid() throws Exception {
         Path token = folder.resolve("root-token");
-        assertEquals(2, check(file(), "auth.root_token_file=" + token));
-        assertTrue(err.toString()
-                .endsWith(" cannot read the root token in " + token + ": there is no such file or folder\n"));
+        Run run = check(file(), "auth.root_token_file=" + token).fails(2);
+        assertTrue(
+                run.err().endsWith(" cannot read the root token in " + token + ": there is no such file or folder\n"));
         Files.writeString(token, "a-root-token");
-        assertEquals(0, check(file(), "auth.root_token_file=" + token), err::toString);
+        check(file(), "auth.root_token_file=" + token).succeeds();
     }
 
     /** As the package of Debian does it: root makes the token, and the user trivet runs the node. */
@@ -96,11 +85,11 @@ class ServerCheckTest {
         nobody.own(data);
         Path token = Files.writeString(folder.resolve("root-token"), "a-root-token");
         Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
-        assertEquals(2, check(file(), "auth.root_token_file=" + token));
+        Run run = check(file(), "auth.root_token_file=" + token).fails(2);
         String remedy = " cannot read " + token + ": run chown nobody " + token + ", ";
-        assertTrue(err.toString().contains(remedy), err::toString);
+        assertTrue(run.err().contains(remedy), run.err());
         nobody.own(token);
-        assertEquals(0, check(file(), "auth.root_token_file=" + token), err::toString);
+        check(file(), "auth.root_token_file=" + token).succeeds();
     }
 
     @Test
@@ -116,11 +105,10 @@ class ServerCheckTest {
                 """.formatted(certificate, folder.resolve("node.key"), folder.resolve("ca.crt")),
                 StandardOpenOption.APPEND);
         authority.issue("node2", List.of(), Duration.ofDays(1)).write(certificate, folder.resolve("node.key"));
-        assertEquals(0, check(file, "raft.election_timeout=2s"), err::toString);
+        check(file, "raft.election_timeout=2s").succeeds();
         authority.issue("node2", List.of(), Duration.ofMinutes(-1)).write(certificate, folder.resolve("node.key"));
-        assertEquals(2, check(file, "raft.election_timeout=2s"));
+        Run run = check(file, "raft.election_timeout=2s").fails(2);
         assertEquals(
-                "trivet: raft.tls: others would refuse " + certificate + ": its certificate has ended\n",
-                err.toString());
+                "trivet: raft.tls: others would refuse " + certificate + ": its certificate has ended\n", run.err());
     }
 }

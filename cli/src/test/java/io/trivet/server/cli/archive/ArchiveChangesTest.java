@@ -6,15 +6,12 @@ import static io.trivet.server.archive.replay.PlayedHistory.put;
 import static io.trivet.server.archive.replay.PlayedHistory.time;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.cli.Main;
-import io.trivet.server.cli.archive.Commands.Result;
+import io.trivet.server.Run;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +39,7 @@ class ArchiveChangesTest extends WithHistory {
         history.puts("shop/late");
         history.segment();
 
-        Result result = commands.run("changes shop/ --from " + time(3) + " --to " + time(10))
+        Run result = commands.run("changes shop/ --from " + time(3) + " --to " + time(10))
                 .expect(0, "extract --revision 2");
 
         assertEquals(
@@ -83,7 +80,7 @@ class ArchiveChangesTest extends WithHistory {
         history.puts("b");
         history.segment(4, history.point(5));
 
-        Result result = commands.run("changes --from " + time(2))
+        Run result = commands.run("changes --from " + time(2))
                 .expect(8, "GAP", "after index 2 is missing", "is corrupt", "2 gaps");
 
         assertEquals(line(2, 2, "put", "a") + line(5, 5, "put", "b"), result.out());
@@ -99,22 +96,10 @@ class ArchiveChangesTest extends WithHistory {
         history.segment();
         history.puts("b");
         corrupt(history.segment());
-        PrintWriter closed = new PrintWriter(new StringWriter());
-        closed.close();
-        StringWriter err = new StringWriter();
 
-        int code = Main.run(
-                closed,
-                new PrintWriter(err),
-                "archive",
-                "changes",
-                commands.archive.toString(),
-                "--from",
-                time(2).toString(),
-                "--tmp",
-                commands.directory.toString());
+        Run changes = Run.withoutOutput(
+                "archive", "changes", commands.archive.toString(), "--from=" + time(2), "--tmp=" + commands.directory);
 
-        assertEquals(6, code);
-        assertEquals("trivet: cannot write to standard output\n", err.toString());
+        assertEquals(new Run(6, "", "trivet: cannot write to standard output\n"), changes);
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -76,14 +77,13 @@ class ArchiveListTest {
     @ValueSource(
             strings = {"", "archive/shop", "archive/shop/abc-1", "archive/shop/abc-1/base", "archive/shop/abc-1/log/"})
     void when_theUrlIsAboveOrInsideTheArchive_then_itsRootIsNamed(String path) {
-        Commands.trivet("archive", "list", commands.directory + "/" + path)
-                .expect(2, "; use " + commands.archive + "\n");
+        trivet("archive", "list", commands.directory + "/" + path).expect(2, "; use " + commands.archive + "\n");
     }
 
     @Test
     void when_thereIsNoArchive_then_theMessageSaysSo() throws IOException {
         Path empty = Files.createDirectory(commands.directory.resolve("empty"));
 
-        Commands.trivet("archive", "list", empty.toString()).expect(8, "there is no archive at " + empty);
+        trivet("archive", "list", empty.toString()).expect(8, "there is no archive at " + empty);
     }
 }

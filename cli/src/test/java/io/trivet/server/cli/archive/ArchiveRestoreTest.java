@@ -1,9 +1,11 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.trivet.server.Run;
 import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -89,12 +91,12 @@ class ArchiveRestoreTest extends WithHistory {
         }
     }
 
-    private Commands.Result restore(String id, String options) throws IOException {
+    private Run restore(String id, String options) throws IOException {
         return commands.run("restore --config " + config(id) + " --tmp " + commands.directory + " " + options);
     }
 
-    private Commands.Result restoreFile(String id) throws IOException {
-        return Commands.trivet(
+    private Run restoreFile(String id) throws IOException {
+        return trivet(
                 "restore", commands.file.toString(), "--config", config(id).toString());
     }
 

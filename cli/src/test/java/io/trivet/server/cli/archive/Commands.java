@@ -1,20 +1,17 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.trivet.server.Run;
 import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.backup.Verification;
-import io.trivet.server.cli.Main;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,22 +23,6 @@ import java.util.stream.Stream;
 final class Commands {
     private static final Pattern NEAREST = Pattern.compile("(?:before|after): +(--.*?)(?: \\(.*)?$", Pattern.MULTILINE);
 
-    record Result(int code, String out, String err) {
-        @CanIgnoreReturnValue
-        Result expect(int expected, String... texts) {
-            assertEquals(expected, code, this::toString);
-            for (String text : texts) {
-                assertTrue((out + err).contains(text), () -> "no '" + text + "' in " + this);
-            }
-            return this;
-        }
-
-        /** The options of the nearest points that it names. */
-        List<String> nearest() {
-            return NEAREST.matcher(err).results().map(found -> found.group(1)).toList();
-        }
-    }
-
     final Path directory;
     final Path archive;
     final Path file;
@@ -52,21 +33,22 @@ final class Commands {
         this.file = directory.resolve("out.trivet");
     }
 
-    static Result trivet(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Main.run(new PrintWriter(out), new PrintWriter(err), arguments);
-        return new Result(code, out.toString(), err.toString());
+    /** The options of the nearest points that a refusal names. */
+    static List<String> nearest(Run refusal) {
+        return NEAREST.matcher(refusal.err())
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     /** @param line the command, and what follows the URL */
-    Result run(String line) throws IOException {
+    Run run(String line) throws IOException {
         List<String> words = new ArrayList<>(List.of(("archive " + line).split(" ", -1)));
         words.add(2, archive.toString());
         if (line.startsWith("changes") || line.startsWith("verify")) {
             words.addAll(List.of("--tmp", directory.toString()));
         }
-        Result result = trivet(words.toArray(String[]::new));
+        Run result = trivet(words.toArray(String[]::new));
         assertEquals(
                 List.of(),
                 Disk.list(directory).stream()
@@ -75,9 +57,9 @@ final class Commands {
         return result;
     }
 
-    Result extract(String options) throws IOException {
+    Run extract(String options) throws IOException {
         Files.deleteIfExists(file);
-        Result result = run("extract " + file + " " + options);
+        Run result = run("extract " + file + " " + options);
         assertEquals(result.code() == 0, Files.exists(file), result::toString);
         return result;
     }

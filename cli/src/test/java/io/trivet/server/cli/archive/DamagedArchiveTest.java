@@ -4,11 +4,12 @@ import static io.trivet.server.archive.replay.PlayedHistory.bytes;
 import static io.trivet.server.archive.replay.PlayedHistory.corrupt;
 import static io.trivet.server.archive.replay.PlayedHistory.put;
 import static io.trivet.server.archive.replay.PlayedHistory.time;
+import static io.trivet.server.cli.archive.Commands.nearest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.Run;
 import io.trivet.server.archive.replay.PlayedHistory;
-import io.trivet.server.cli.archive.Commands.Result;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -49,11 +50,11 @@ class DamagedArchiveTest extends WithHistory {
         history.base();
         corrupt(damaged);
 
-        Result refused = commands.extract("--at " + time(5)).expect(8, name(damaged) + " is corrupt");
+        Run refused = commands.extract("--at " + time(5)).expect(8, name(damaged) + " is corrupt");
 
-        assertEquals(List.of("--revision 2", "--revision 6"), refused.nearest());
-        assertEquals(history.digest(2), commands.digest(refused.nearest().get(0)));
-        assertEquals(history.digest(6), commands.digest(refused.nearest().get(1)));
+        assertEquals(List.of("--revision 2", "--revision 6"), nearest(refused));
+        assertEquals(history.digest(2), commands.digest(nearest(refused).get(0)));
+        assertEquals(history.digest(6), commands.digest(nearest(refused).get(1)));
         assertEquals(history.digest(2), commands.digest("--revision 2"));
         commands.extract("--revision 3").expect(8, name(damaged));
     }
@@ -89,10 +90,7 @@ class DamagedArchiveTest extends WithHistory {
         history.segment(3, history.point(4));
 
         assertEquals(
-                List.of("--revision 2"),
-                commands.extract("--latest")
-                        .expect(8, "after index 2 is missing")
-                        .nearest());
+                List.of("--revision 2"), nearest(commands.extract("--latest").expect(8, "after index 2 is missing")));
         commands.run("verify").expect(8, "gap: the log after index 2 is missing", "the end of shop/abc-1 cannot be");
         history.base();
         commands.run("verify").expect(0, "gap: the log after index 2 is missing", "with 1 gap");
@@ -142,8 +140,7 @@ class DamagedArchiveTest extends WithHistory {
         history.segment(3, history.point(4));
 
         assertEquals(
-                List.of("--revision 1"),
-                commands.extract("--latest").expect(8, "have different entries").nearest());
+                List.of("--revision 1"), nearest(commands.extract("--latest").expect(8, "have different entries")));
         commands.extract("--at " + time(2)).expect(8, "have different entries");
         assertEquals(history.digest(1), commands.digest("--revision 1"));
         commands.run("verify").expect(8, "have different entries");
@@ -246,7 +243,7 @@ class DamagedArchiveTest extends WithHistory {
             corrupt(object);
         }
 
-        Result result = commands.run("verify").expect(8, "has 4 problems, but the replay reaches", "1 digest compared");
+        Run result = commands.run("verify").expect(8, "has 4 problems, but the replay reaches", "1 digest compared");
 
         damaged.forEach(object -> result.expect(8, name(object) + " is corrupt"));
     }

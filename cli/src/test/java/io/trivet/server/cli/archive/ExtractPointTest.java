@@ -1,15 +1,17 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static io.trivet.server.archive.replay.PlayedHistory.bytes;
 import static io.trivet.server.archive.replay.PlayedHistory.corrupt;
 import static io.trivet.server.archive.replay.PlayedHistory.put;
 import static io.trivet.server.archive.replay.PlayedHistory.time;
+import static io.trivet.server.cli.archive.Commands.nearest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.trivet.server.Run;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.replay.PlayedHistory;
-import io.trivet.server.cli.archive.Commands.Result;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -76,17 +78,17 @@ class ExtractPointTest extends WithHistory {
         history.puts("lost", "b");
         history.base();
 
-        Result inGap = commands.extract("--at " + time(3)).expect(8, "after index 2 is missing");
-        assertEquals(List.of("--revision 2", "--revision 4"), inGap.nearest());
-        assertEquals(inGap.nearest(), commands.extract("--revision 3").expect(8).nearest());
-        assertEquals(history.digest(2), commands.digest(inGap.nearest().get(0)));
-        assertEquals(history.digest(4), commands.digest(inGap.nearest().get(1)));
+        Run inGap = commands.extract("--at " + time(3)).expect(8, "after index 2 is missing");
+        assertEquals(List.of("--revision 2", "--revision 4"), nearest(inGap));
+        assertEquals(nearest(inGap), nearest(commands.extract("--revision 3").expect(8)));
+        assertEquals(history.digest(2), commands.digest(nearest(inGap).get(0)));
+        assertEquals(history.digest(4), commands.digest(nearest(inGap).get(1)));
         assertEquals(
                 List.of("--revision 1"),
-                commands.extract("--at " + time(1)).expect(8, "before: none").nearest());
+                nearest(commands.extract("--at " + time(1)).expect(8, "before: none")));
         assertEquals(
                 List.of("--revision 4"),
-                commands.extract("--at " + time(4).plusMillis(501)).expect(8).nearest());
+                nearest(commands.extract("--at " + time(4).plusMillis(501)).expect(8)));
     }
 
     @Test
@@ -102,7 +104,7 @@ class ExtractPointTest extends WithHistory {
         Path config = Files.writeString(
                 commands.directory.resolve("n1.yaml"),
                 "cluster_id: shop\nnode_id: n1\ndata_dir: " + commands.directory.resolve("n1") + "\n");
-        Commands.trivet("restore", commands.file.toString(), "--config", config.toString())
+        trivet("restore", commands.file.toString(), "--config", config.toString())
                 .expect(0, "3 keys", "above 1000004");
     }
 
@@ -149,7 +151,7 @@ class ExtractPointTest extends WithHistory {
 
         assertEquals(
                 List.of("--revision 1", "--revision 100"),
-                commands.extract("--revision 50").expect(8, "never had").nearest());
+                nearest(commands.extract("--revision 50").expect(8, "never had")));
         commands.extract("--at " + time(2)).expect(8, "only a part");
         assertEquals("101 [a, b]", commands.content("--revision 101", "a", "b", "c"));
     }
@@ -218,9 +220,7 @@ class ExtractPointTest extends WithHistory {
         assertEquals(history.digest(3), commands.digest("--latest --timeline shop/abc-1"));
         assertEquals(
                 history.digest(3),
-                commands.digest(commands.extract("--revision 9")
-                        .expect(8, "--timeline")
-                        .nearest()
+                commands.digest(nearest(commands.extract("--revision 9").expect(8, "--timeline"))
                         .get(0)));
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static io.trivet.server.archive.replay.PlayedHistory.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,7 +46,7 @@ class ExtractedFileTest extends WithHistory {
     void when_theOutputIsTheKey_then_evenForceKeepsIt() throws Exception {
         Path key = Files.writeString(commands.directory.resolve("own-key.txt"), "irreplaceable");
         String url = commands.archive.toString();
-        Commands.trivet("archive", "extract", url, key.toString(), "--latest", "--force", "--identity", key.toString())
+        trivet("archive", "extract", url, key.toString(), "--latest", "--force", "--identity", key.toString())
                 .expect(2, "FILE is a private key");
         assertEquals("irreplaceable", Files.readString(key));
     }

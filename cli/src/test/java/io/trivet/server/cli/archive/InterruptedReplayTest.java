@@ -1,5 +1,6 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -57,7 +58,7 @@ class InterruptedReplayTest extends WithHistory {
     }
 
     private void verify() {
-        Commands.trivet("archive", "verify", commands.archive.toString(), "--tmp", commands.directory.toString())
+        trivet("archive", "verify", commands.archive.toString(), "--tmp", commands.directory.toString())
                 .expect(0);
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.archive;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,7 +12,7 @@ class KeepOptionTest {
     @ValueSource(strings = {"7", "6m", "6M", " 6 M ", "1w"})
     void when_theUnitIsUnclear_then_itIsRefused_andDaysAreSuggested(String keep) {
         String noUrl = ""; // ends the command also if it accepts the duration
-        String message = Commands.trivet("archive", "run", noUrl, "--unencrypted", "--keep", keep)
+        String message = trivet("archive", "run", noUrl, "--unencrypted", "--keep", keep)
                 .expect(2, "--keep", "7d", "forever")
                 .err();
 
@@ -21,7 +22,6 @@ class KeepOptionTest {
     @ParameterizedTest
     @ValueSource(strings = {"24", "1M"})
     void when_theUnitOfBaseEveryIsUnclear_then_secondsAreNotSuggested(String every) {
-        Commands.trivet("archive", "run", "", "--unencrypted", "--base-every", every)
-                .expect(2, "--base-every", "36h");
+        trivet("archive", "run", "", "--unencrypted", "--base-every", every).expect(2, "--base-every", "36h");
     }
 }

@@ -1,11 +1,11 @@
 package io.trivet.server.cli.options;
 
+import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.trivet.server.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -124,10 +124,10 @@ class InstalledNodeTest {
     @Test
     void when_itHasTls_then_theCaThatIssuedItsCertificateIsTrusted() throws Exception {
         Path config = write(MEMBERS + "cluster_id: one");
-        PrintWriter out = new PrintWriter(err);
-        assertEquals(0, Main.run(out, out, "certs", folder.resolve("own").toString(), "--config", config.toString()));
+        trivet("certs", folder.resolve("own").toString(), "--config", config.toString())
+                .succeeds();
         Path other = Files.createDirectory(folder.resolve("other"));
-        assertEquals(0, Main.run(out, out, "certs", other.toString(), "--config", config.toString()));
+        trivet("certs", other.toString(), "--config", config.toString()).succeeds();
         String http = MEMBERS + "http: {tls: {certificate: '" + folder + "/own/a.crt'}}\n";
 
         write(http + "raft: {tls: {ca: '" + folder + "/own/ca.crt'}}");
