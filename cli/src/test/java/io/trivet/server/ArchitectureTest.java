@@ -137,6 +137,27 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** A node may run in another program's JVM. {@link JRaftGlobals} restores the properties that it sets. */
+    @Test
+    void when_theProcessIsChanged_then_itIsByTheCommandLine() {
+        String changes = "java\\.lang\\.System\\.(exit|set\\w+|clearProperty|getProperties|in|out|err)\\b.*"
+                + "|java\\.lang\\.Runtime\\.(exit|halt|addShutdownHook)\\(.*"
+                + "|java\\.security\\.Security\\.setProperty\\(.*";
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.trivet.server.cli..", "io.trivet.testing")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "it belongs to the process",
+                        access -> access.getTarget().getFullName().matches(changes)
+                                && !(access.getOriginOwner().isEquivalentTo(JRaftGlobals.class)
+                                        && access.getName().equals("getProperties"))))
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAnyPackage("ch.qos.logback..", "picocli..")
+                .check(CLASSES);
+    }
+
     /** Otherwise nothing would add the shares up. */
     @Test
     void when_aPartOfANodeNeedsMemory_then_itAsksTheBudget() {
