@@ -127,8 +127,8 @@ class MigrateFinishTest {
                         .build());
     }
 
-    private Relay secondMember(Consumer<RangeResponse.Builder> fault) throws IOException {
-        Relay second = new Relay(move.etcd);
+    private GrpcRelay secondMember(Consumer<RangeResponse.Builder> fault) throws IOException {
+        GrpcRelay second = new GrpcRelay(move.etcd);
         second.onResponse("Range", RangeResponse.getDefaultInstance(), response -> {
             RangeResponse.Builder changed = response.toBuilder();
             changed.getHeaderBuilder().setMemberId(0xb);
@@ -141,19 +141,19 @@ class MigrateFinishTest {
 
     @Test
     void when_anotherMemberDiffers_then_theClusterStaysClosed() throws Exception {
-        Relay otherValue = secondMember(page -> page.getKvsBuilderList().stream()
+        GrpcRelay otherValue = secondMember(page -> page.getKvsBuilderList().stream()
                 .filter(record -> record.getKey().toStringUtf8().equals("k3"))
                 .forEach(record -> record.setValue(ByteString.copyFromUtf8("other"))));
         try (otherValue) {
             move.finish().exits(9, " and b differ in the key 'k3'");
         }
-        Relay oneWriteMore = secondMember(
+        GrpcRelay oneWriteMore = secondMember(
                 page -> page.getHeaderBuilder().setRevision(page.getHeader().getRevision() + 1));
         try (oneWriteMore) {
             move.finish().exits(9, " and b differ in their revision");
         }
         assertFalse(move.isOpen());
-        Relay intact = secondMember(page -> {});
+        GrpcRelay intact = secondMember(page -> {});
         try (intact) {
             assertTrue(move.finishEqual().contains("on two members"));
         }
@@ -168,7 +168,7 @@ class MigrateFinishTest {
     @Test
     void when_aMemberIsOnlyAdvertised_then_itGetsNoPassword() throws Exception {
         AtomicInteger logins = new AtomicInteger();
-        try (Relay second = secondMember(page -> {})) {
+        try (GrpcRelay second = secondMember(page -> {})) {
             second.onRequest("Authenticate", AuthenticateRequest.getDefaultInstance(), login -> {
                 logins.incrementAndGet();
                 return login;

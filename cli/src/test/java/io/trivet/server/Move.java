@@ -20,14 +20,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Both sides of {@code trivet migrate}, each behind a {@link Relay}. A node stands in for etcd. */
+/** Both sides of {@code trivet migrate}, each behind a {@link GrpcRelay}. A node stands in for etcd. */
 final class Move implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     final TestNode etcd;
     final TestNode node;
-    final Relay toEtcd;
-    final Relay toNode;
+    final GrpcRelay toEtcd;
+    final GrpcRelay toNode;
     private final List<Run> runs = new ArrayList<>();
 
     /** A command on a thread of its own. */
@@ -69,8 +69,8 @@ final class Move implements AutoCloseable {
         node = new TestNode(folder.resolve("node"), "limits.max_key=100");
         etcd.awaitLevel(Level.NEWEST);
         node.awaitLevel(Level.NEWEST);
-        toEtcd = new Relay(etcd);
-        toNode = new Relay(node);
+        toEtcd = new GrpcRelay(etcd);
+        toNode = new GrpcRelay(node);
         for (int i = 0; i < 5; i++) {
             put("k" + i, "v");
         }

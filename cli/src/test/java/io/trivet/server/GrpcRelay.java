@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /** Passes gRPC on to a node, and lets a test see, hold or change each message. Methods are named without their service. */
-final class Relay implements AutoCloseable {
+final class GrpcRelay implements AutoCloseable {
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(byte[] message) {
@@ -49,7 +49,7 @@ final class Relay implements AutoCloseable {
     private final Server server;
     private final int port;
 
-    Relay(TestNode node) throws IOException {
+    GrpcRelay(TestNode node) throws IOException {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.port())
                 .usePlaintext()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -65,7 +65,7 @@ final class Relay implements AutoCloseable {
                                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                                         .setFullMethodName(name)
                                         .build(),
-                                Relay.this::pass);
+                                GrpcRelay.this::pass);
                     }
                 })
                 .build()
