@@ -57,7 +57,8 @@ class LauncherIT {
         Checkout own = Checkout.withPlayers(folder);
         own.player("javac", "");
         own.player("mvn", "touch cli/target/.built\n");
-        for (String module : List.of("client", "etcd-proto", "common", "statemachine", "raft", "server", "backup", "migration", "cli")) {
+        for (String module : List.of(
+                "client", "etcd-proto", "common", "statemachine", "raft", "server", "backup", "migration", "cli")) {
             Files.createDirectories(folder.resolve(module).resolve("src/main"));
             Files.createFile(folder.resolve(module).resolve("pom.xml"));
         }
