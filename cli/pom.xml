@@ -62,6 +62,13 @@
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>
+      <artifactId>trivet-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
       <artifactId>trivet-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
