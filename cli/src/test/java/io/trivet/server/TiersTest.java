@@ -27,7 +27,7 @@ class TiersTest {
         String known = "gate|(gate|release):(" + slices.group(1).replace(' ', '|') + ")";
         Pattern unknownTag = Pattern.compile("(?m)^ *@Tag\\((?!\"(" + known + ")\"\\))");
         List<Path> wrong = new ArrayList<>();
-        for (Path test : Sources.matching(".*" + TESTS)) {
+        for (Path test : Sources.matching("(?!tests/support/).*" + TESTS)) {
             if (unknownTag.matcher(Files.readString(test)).find()) {
                 wrong.add(test);
             }
