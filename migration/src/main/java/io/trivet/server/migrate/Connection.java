@@ -62,8 +62,7 @@ final class Connection implements AutoCloseable {
         }
 
         /** Null if none comes in time, or if there is no more. */
-        @Nullable
-        R next(Duration wait) throws CallException, InterruptedException {
+        @Nullable R next(Duration wait) throws CallException, InterruptedException {
             try {
                 R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
                 hasEnded = response == null;

@@ -110,8 +110,7 @@ final class Quiet implements AutoCloseable {
     }
 
     /** Describes the first write of a program since the last call; null if there is none. */
-    @Nullable
-    String firstWrite() throws CallException, InterruptedException {
+    @Nullable String firstWrite() throws CallException, InterruptedException {
         long newest = etcd.revision();
         try {
             for (; checked < newest; checked++) {

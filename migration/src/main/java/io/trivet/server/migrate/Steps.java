@@ -43,8 +43,7 @@ final class Steps {
     }
 
     /** Null when the cluster must be asked for it. */
-    @Nullable
-    MigrationPosition position() {
+    @Nullable MigrationPosition position() {
         return position;
     }
 

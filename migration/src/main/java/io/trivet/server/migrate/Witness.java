@@ -30,8 +30,7 @@ final class Witness implements AutoCloseable {
     }
 
     /** Another member than the one that has sent the last response; null if there is none. It warns if none responds. */
-    @Nullable
-    Reads find() throws CallException, InterruptedException {
+    @Nullable Reads find() throws CallException, InterruptedException {
         if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
             return reads;
         }

@@ -77,8 +77,7 @@ final class RecordParser {
     }
 
     /** The next record; null when the file ends, and is whole. */
-    @Nullable
-    FileRecord next() throws IOException, BadFileException {
+    @Nullable FileRecord next() throws IOException, BadFileException {
         key = null;
         try {
             while (true) {
