@@ -1,7 +1,6 @@
 package io.trivet.server;
 
 import com.google.common.base.Throwables;
-import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
@@ -12,7 +11,6 @@ import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.ClusterService.Health;
-import io.trivet.statemachine.command.Level;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
@@ -104,14 +102,10 @@ public final class Node implements AutoCloseable {
         return serving != null && serving.isLeader();
     }
 
-    /** Returns whether it knows that the cluster has the newest level. If not, a leader tries to raise it. */
-    public boolean tryNewestLevel() {
+    /** See {@link ClusterService#trySettle}. */
+    public boolean trySettle() {
         ClusterService serving = cluster;
-        if (serving == null || serving.hasLevel(Level.NEWEST)) {
-            return serving != null;
-        }
-        serving.raiseLevel();
-        return false;
+        return serving != null && serving.trySettle();
     }
 
     /** Why the node has not started, or stops by itself. */
@@ -214,7 +208,7 @@ public final class Node implements AutoCloseable {
     }
 
     private Start begin(NodeConfig limited) {
-        Start start = new Start(SystemScheduler.INSTANCE, limited, parts, fatal, host, control);
+        Start start = new Start(parts.add(new NodeScheduler()), limited, parts, fatal, host, control);
         latest = start;
         return start;
     }

@@ -1,6 +1,6 @@
 package io.trivet.server.concurrent;
 
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 
 /** The clock of the machine, and real threads. */
 public final class SystemScheduler implements Scheduler {
@@ -26,7 +26,7 @@ public final class SystemScheduler implements Scheduler {
     }
 
     @Override
-    public ExecutorService pool(String name, int threads, int maxQueued) {
+    public ThreadPoolExecutor pool(String name, int threads, int maxQueued) {
         return Threads.pool(name, threads, maxQueued);
     }
 }

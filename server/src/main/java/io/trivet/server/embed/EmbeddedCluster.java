@@ -107,13 +107,13 @@ public final class EmbeddedCluster implements AutoCloseable {
                 () -> nodes.values().stream().allMatch(node -> node.readiness().ok()));
     }
 
-    /** Waits until all have the newest level too. Raising it takes a revision, so from then on only clients do. */
+    /** Also waits for the entries that a new cluster writes by itself, so that each run has the same revisions. */
     public void awaitSettled() {
         awaitReady();
         if (nodes.values().stream().noneMatch(node -> node.config().raft().holdLevel())) {
             await(
-                    "the newest level",
-                    () -> nodes.values().stream().map(Node::tryNewestLevel).reduce(true, Boolean::logicalAnd));
+                    "the cluster to form",
+                    () -> nodes.values().stream().map(Node::trySettle).reduce(true, Boolean::logicalAnd));
         }
     }
 

@@ -84,9 +84,9 @@ public final class ClusterService {
         return store.level() >= level;
     }
 
-    /** See {@link ClusterAdmin#raiseLevel}. */
-    public void raiseLevel() {
-        cluster.raiseLevel();
+    /** See {@link ClusterAdmin#trySettle}. */
+    public boolean trySettle() {
+        return cluster.trySettle();
     }
 
     public String nodeId() {

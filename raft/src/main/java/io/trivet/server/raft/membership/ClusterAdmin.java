@@ -98,11 +98,13 @@ public final class ClusterAdmin {
         return members.nodeId(context.raftState().leader());
     }
 
-    /** Has a leader raise the level now if it can, and not at its next check. */
-    public void raiseLevel() {
-        if (context.leadership().isEstablished()) {
+    /** Returns whether the log has the members and the newest level. A leader raises that now, and not at its next check. */
+    public boolean trySettle() {
+        boolean isNewest = level.current() == Level.NEWEST;
+        if (!isNewest && context.leadership().isEstablished()) {
             level.askAndRaise();
         }
+        return isNewest && members.current().index() > 0;
     }
 
     /** Why other members did not answer this node's last requests; empty when they did. */

@@ -35,7 +35,8 @@ public final class MemberNetwork implements AutoCloseable {
         PeerConnections connections();
 
         /** An entry that this node's log has synced; null for any other. */
-        @Nullable RaftEntry entry(long index);
+        @Nullable
+        RaftEntry entry(long index);
 
         /**
          * A member has synced these entries of this leader. Must not block.
@@ -190,7 +191,7 @@ public final class MemberNetwork implements AutoCloseable {
         replication.close();
         replicationThread.close();
         requestThread.close();
-        voteThreads.shutdown();
+        voteThreads.shutdownNow(); // one may wait for ever for a log that has just stopped
         termThread.shutdown();
     }
 }
