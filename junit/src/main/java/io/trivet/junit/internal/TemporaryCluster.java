@@ -36,6 +36,10 @@ public final class TemporaryCluster implements TrivetCluster {
             "http.max_connections=2000",
             "limits.min_free_disk=16MiB");
 
+    static {
+        ProtobufWarnings.silenceForJRaft();
+    }
+
     private final List<String> ids;
     private final List<Member> members;
     private final List<String> settings = new CopyOnWriteArrayList<>(SMALL);
