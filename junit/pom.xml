@@ -10,6 +10,11 @@
   <name>Trivet for JUnit</name>
   <description>A cluster inside the JVM of a test.</description>
 
+  <properties>
+    <flatten.dependency.mode>inherited</flatten.dependency.mode>
+    <doclint>all,-missing</doclint>
+  </properties>
+
   <!-- Users get none of these. The server's JARs are inside this one, for ServerLoader. -->
   <dependencies>
     <dependency>

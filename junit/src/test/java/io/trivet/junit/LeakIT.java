@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("it counts what the JVM holds")
-@Tag("gate")
+@Tag("release:api")
 class LeakIT {
     private record Held(long threads, long descriptors, long heapKiB, long directKiB) {
         static Held now() throws IOException {
