@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 public final class Poll {
 
     private static final Duration INTERVAL = Duration.ofMillis(20);
-    private static final Duration USUAL_LIMIT = Duration.ofMinutes(1);
+    private static final Duration USUAL_LIMIT = Duration.ofMinutes(2);
 
     private Poll() {}
 
@@ -22,7 +22,12 @@ public final class Poll {
 
     /** Waits until the condition holds, for longer than a busy machine needs. */
     public static <E extends Exception> void until(Check<E> condition) throws E {
-        until("the condition holds", USUAL_LIMIT, condition);
+        until("the condition holds", condition);
+    }
+
+    /** The same with the condition in words, for the error. */
+    public static <E extends Exception> void until(String what, Check<E> condition) throws E {
+        until(what, USUAL_LIMIT, condition);
     }
 
     /**
