@@ -231,12 +231,17 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 });
         RaftMember leader = member.leader();
         if (leader == member) {
-            member.readIndex(index -> reach(index, round));
+            member.replication().readIndex(index -> reach(index, round));
         } else if (leader != null) {
             int to = leader.id();
             LongConsumer respond =
                     index -> network.send(to, member.id(), () -> scheduler.after(0, () -> reach(index, round)));
-            network.send(member.id(), to, () -> logs.get(to).scheduler.after(0, () -> leader.readIndex(respond)));
+            network.send(
+                    member.id(),
+                    to,
+                    () -> logs.get(to)
+                            .scheduler
+                            .after(0, () -> leader.replication().readIndex(respond)));
         }
     }
 
@@ -270,7 +275,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     @Override
     public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = member.term();
-        long last = member.synced();
+        long last = member.log().synced();
         if (member.isLeader() || member.applied() >= last) {
             return CompletableFuture.completedFuture(store.revision());
         }

@@ -79,7 +79,7 @@ final class SimulatedSender implements WriteSender {
                 outcomes.completeExceptionally(FailureException.noLeader("the leader is changing"));
                 return;
             }
-            long index = member.append(entry);
+            long index = member.replication().append(entry);
             appended.put(index, new Appended(member.term(), outcomes));
             member.trace("appends entry " + index + ": " + names(writes));
         });

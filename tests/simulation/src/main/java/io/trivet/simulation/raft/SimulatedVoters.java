@@ -33,7 +33,7 @@ public final class SimulatedVoters implements Reconfigurable {
 
     @Override
     public long lastIndex() {
-        return member.lastIndex();
+        return member.log().last();
     }
 
     @Override
@@ -56,12 +56,12 @@ public final class SimulatedVoters implements Reconfigurable {
     @Override
     public CompletableFuture<Void> addVoter(Address added, int margin) {
         Deadline deadline = Deadline.after(RaftMember.ELECTION_TIMEOUT, scheduler);
-        member.catchUp(added);
-        return await(member.term(), () -> member.lag(added) <= margin || deadline.hasPassed())
+        member.replication().catchUp(added);
+        return await(member.term(), () -> member.replication().lag(added) <= margin || deadline.hasPassed())
                 .thenCompose(ended -> deadline.hasPassed()
                         ? failure("it does not catch up")
                         : changeVoters(with(voters().current(), added)))
-                .whenComplete((done, failure) -> member.catchUp(null));
+                .whenComplete((done, failure) -> member.replication().catchUp(null));
     }
 
     @Override
@@ -71,9 +71,9 @@ public final class SimulatedVoters implements Reconfigurable {
 
     @Override
     public CompletableFuture<Void> addObserver(Address added) {
-        member.catchUp(added);
+        member.replication().catchUp(added);
         return change(new Configuration(voters(), with(observers(), added)))
-                .whenComplete((done, failure) -> member.catchUp(null));
+                .whenComplete((done, failure) -> member.replication().catchUp(null));
     }
 
     @Override
@@ -86,12 +86,12 @@ public final class SimulatedVoters implements Reconfigurable {
     }
 
     private CompletableFuture<Void> change(Configuration next) {
-        if (!member.isLeader() || !member.isConfigurationCommitted()) {
+        if (!member.isLeader() || !member.replication().isConfigurationCommitted()) {
             return failure("another change runs");
         }
         member.trace("configures " + next);
-        member.configure(next);
-        return await(member.term(), member::isConfigurationCommitted);
+        member.replication().configure(next);
+        return await(member.term(), member.replication()::isConfigurationCommitted);
     }
 
     private CompletableFuture<Void> await(long term, BooleanSupplier isDone) {

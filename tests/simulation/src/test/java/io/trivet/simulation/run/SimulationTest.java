@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,12 +32,8 @@ class SimulationTest {
 
     private static final int MEMBER_SEEDS = 30;
 
+    @AutoClose
     private final Simulation simulation = new Simulation(Scenarios.ALL);
-
-    @AfterEach
-    void close() {
-        simulation.close();
-    }
 
     @Test
     void when_clustersHaveFaults_then_everyCheckHolds() {

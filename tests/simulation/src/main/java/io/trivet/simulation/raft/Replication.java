@@ -1,0 +1,266 @@
+package io.trivet.simulation.raft;
+
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.simulation.engine.EventLoop;
+import io.trivet.simulation.engine.SimulatedScheduler;
+import io.trivet.simulation.engine.SimulatedThread;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Both ends of a member's log replication (section 3.5), and what a leader learns from it. */
+final class Replication {
+    private static final int MOST_ENTRIES = 64;
+
+    private final RaftMember self;
+    private final List<RaftMember> members;
+    private final Applier applier;
+    private final EventLoop loop;
+    private final long[] matched;
+    private final long[] next;
+    private final long[] answeredAt;
+    private final boolean[] isAsked;
+    private @Nullable SimulatedThread disk;
+    private @Nullable Address catchingUp;
+    private long committed;
+
+    Replication(RaftMember self, List<RaftMember> members, int size, Applier applier, EventLoop loop) {
+        this.self = self;
+        this.members = members;
+        this.applier = applier;
+        this.loop = loop;
+        this.matched = new long[size];
+        this.next = new long[size];
+        this.answeredAt = new long[size];
+        this.isAsked = new boolean[size];
+    }
+
+    void start(SimulatedScheduler process) {
+        disk = process.thread("raft-log");
+        committed = log().base();
+    }
+
+    /** The last entry that is both committed and synced. */
+    long applicable() {
+        return Math.min(committed, log().synced());
+    }
+
+    /** Begins a leader's term. */
+    void lead() {
+        catchingUp = null;
+        Arrays.fill(next, log().last() + 1);
+        Arrays.fill(matched, 0);
+        Arrays.fill(answeredAt, loop.now());
+        applier.leadFrom(append(new byte[0], self.configuration()));
+    }
+
+    /** Sends heartbeats, or steps down without a quorum. */
+    void keepLeading() {
+        Arrays.fill(isAsked, false);
+        long since = loop.now() - 2 * RaftMember.ELECTION_TIMEOUT.toNanos();
+        if (self.isQuorum(member -> member == self || answeredAt[member.id()] >= since)) {
+            replicate();
+        } else {
+            self.follow(self.term(), null);
+        }
+    }
+
+    boolean isConfigurationCommitted() {
+        Map.Entry<Long, Configuration> logged = log().configuration(log().last());
+        return logged == null || logged.getKey() <= committed;
+    }
+
+    /** Has the leader send its log to a new member; null ends that. */
+    void catchUp(@Nullable Address member) {
+        catchingUp = member;
+        if (member != null) {
+            matched[self.at(member).id()] = 0;
+            next[self.at(member).id()] = log().last() + 1;
+        }
+    }
+
+    /** How many entries a member lacks, as far as the leader knows. */
+    long lag(Address member) {
+        return log().last() - matched[self.at(member).id()];
+    }
+
+    void configure(Configuration changed) {
+        append(new byte[0], changed);
+    }
+
+    private boolean isReplicatedTo(RaftMember other) {
+        Configuration now = self.configuration();
+        return now.votes(other.address())
+                || now.observers().contains(other.address())
+                || other.address().equals(catchingUp);
+    }
+
+    /** Adds an entry to the log of the leader, and returns its index. */
+    long append(byte[] data) {
+        return append(data, null);
+    }
+
+    private long append(byte[] data, @Nullable Configuration configuration) {
+        long index = log().last() + 1;
+        log().put(new RaftEntry(index, self.term(), data, configuration));
+        sync(() -> {
+            matched[self.id()] = log().synced();
+            commit();
+        });
+        replicate();
+        return index;
+    }
+
+    private void sync(Runnable done) {
+        SimulatedThread thread = disk;
+        long asked = self.term();
+        if (thread != null) {
+            thread.execute(() -> {
+                log().sync();
+                applier.applySoon();
+                if (self.term() == asked) {
+                    done.run();
+                }
+            });
+        }
+    }
+
+    private void replicate() {
+        for (RaftMember other : members) {
+            if (other != self && !isAsked[other.id()] && isReplicatedTo(other)) {
+                isAsked[other.id()] = true;
+                replicate(other);
+            }
+        }
+    }
+
+    private void replicate(RaftMember to) {
+        long asked = self.term();
+        long known = committed;
+        Snapshot snapshot = log().snapshot();
+        if (snapshot != null && next[to.id()] <= log().base()) {
+            self.ask(to, () -> to.replication().install(self, asked, snapshot));
+            return;
+        }
+        long before = next[to.id()] - 1;
+        long beforeTerm = log().termAt(before);
+        List<RaftEntry> entries = log().range(before + 1, Math.min(log().last(), before + MOST_ENTRIES));
+        self.ask(to, () -> to.replication().take(self, asked, before, beforeTerm, entries, known));
+    }
+
+    private void take(RaftMember from, long ofTerm, long before, long beforeTerm, List<RaftEntry> entries, long known) {
+        if (!self.hears(from, ofTerm)) {
+            return;
+        }
+        if (before > log().last() || (before >= log().base() && log().termAt(before) != beforeTerm)) {
+            long last = Math.min(log().last(), before - 1);
+            self.send(from, () -> from.replication().answered(self, ofTerm, false, last));
+            return;
+        }
+        entries.forEach(this::put);
+        long reached = before + entries.size();
+        sync(() -> self.send(from, () -> from.replication().answered(self, ofTerm, true, reached)));
+        committed = Math.max(committed, Math.min(known, reached));
+        applier.applySoon();
+    }
+
+    private void put(RaftEntry entry) {
+        if (entry.index() <= committed && entry.index() > log().base() && log().termAt(entry.index()) != entry.term()) {
+            throw new IllegalStateException("a committed entry would be replaced: " + entry.index());
+        }
+        log().put(entry);
+    }
+
+    private void install(RaftMember from, long ofTerm, Snapshot snapshot) {
+        if (!self.hears(from, ofTerm)) {
+            return;
+        }
+        if (snapshot.index() > committed) {
+            log().take(snapshot);
+            committed = snapshot.index();
+            applier.install(snapshot);
+        }
+        self.send(from, () -> from.replication().answered(self, ofTerm, true, snapshot.index()));
+    }
+
+    private void answered(RaftMember by, long ofTerm, boolean hasTaken, long last) {
+        if (!self.isLeader() || self.term() != ofTerm || !isReplicatedTo(by)) {
+            return;
+        }
+        answeredAt[by.id()] = loop.now();
+        isAsked[by.id()] = false;
+        if (hasTaken) {
+            matched[by.id()] = Math.max(matched[by.id()], last);
+            next[by.id()] = matched[by.id()] + 1;
+            commit();
+        } else {
+            next[by.id()] = Math.max(matched[by.id()], last) + 1;
+        }
+        if (self.isLeader() && next[by.id()] <= log().last()) {
+            isAsked[by.id()] = true;
+            replicate(by);
+        }
+    }
+
+    /** What a majority has synced is committed, if the last of it is of this term (section 3.6.2). */
+    private void commit() {
+        long majority = Arrays.stream(matched)
+                .filter(index -> index > committed && self.isQuorum(member -> matched[member.id()] >= index))
+                .max()
+                .orElse(0);
+        if (self.isLeader() && majority > committed && log().termAt(majority) == self.term()) {
+            committed = majority;
+            applier.applySoon();
+            Configuration now = self.configuration();
+            if (isConfigurationCommitted() && now.isJoint()) {
+                configure(Configuration.of(now.voters().current(), now.observers()));
+            } else if (isConfigurationCommitted() && !now.votes(self.address())) {
+                self.follow(self.term(), null);
+            }
+        }
+    }
+
+    /**
+     * Finds an index up to which a read has to wait to see all that was committed before (section 6.4).
+     *
+     * @param found gets it once a majority has confirmed that this member leads; or -1 at once if it does not
+     */
+    void readIndex(LongConsumer found) {
+        if (!self.isLeader() || log().termAt(committed) != self.term()) {
+            found.accept(-1);
+            return;
+        }
+        long index = committed;
+        long asked = self.term();
+        Set<Integer> confirmed = new HashSet<>();
+        Consumer<RaftMember> confirm = by -> {
+            boolean wasQuorum = self.isQuorum(member -> confirmed.contains(member.id()));
+            confirmed.add(by.id());
+            if (self.isLeader()
+                    && self.term() == asked
+                    && !wasQuorum
+                    && self.isQuorum(member -> confirmed.contains(member.id()))) {
+                found.accept(index);
+            }
+        };
+        confirm.accept(self);
+        for (RaftMember other : members) {
+            if (other != self && self.configuration().votes(other.address())) {
+                self.ask(other, () -> {
+                    if (other.term() <= asked && other.fence().admitsLeader(asked)) {
+                        other.send(self, () -> confirm.accept(other));
+                    }
+                });
+            }
+        }
+    }
+
+    private RaftLog log() {
+        return self.log();
+    }
+}
