@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,10 @@ class TlsFilesTest {
 
     private final CertificateAuthority authority = CertificateAuthority.create("CA", Duration.ofDays(1));
     private Instant now = Instant.now();
+
+    @AutoClose
     private final RecordedLog log = new RecordedLog(TlsFiles.class);
+
     private Path certificate;
     private Path key;
     private TlsFiles files;
@@ -39,11 +42,6 @@ class TlsFilesTest {
         key = folder.resolve("tls.key");
         issue("old").write(certificate, key);
         files = TlsFiles.open("http.tls", new NodeConfig.Tls(certificate, key, null, false, List.of()), () -> now);
-    }
-
-    @AfterEach
-    void stop() {
-        log.close();
     }
 
     private CertificateAuthority.Credential issue(String name) {

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,18 +28,15 @@ class RepairFolderTest {
     @TempDir
     private Path root;
 
+    @AutoClose
     private DataFolder folder;
+
     private RepairFolder repair;
 
     @BeforeEach
     void open() throws Exception {
         folder = DataFolder.open(ConfigLoader.load(null, List.of("data_dir=" + root)));
         repair = new RepairFolder(folder);
-    }
-
-    @AfterEach
-    void close() {
-        folder.close();
     }
 
     private void write(String file, String text) throws IOException {

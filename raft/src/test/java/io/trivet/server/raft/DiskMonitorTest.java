@@ -8,8 +8,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.MemberStatus.Candidacy;
-import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.command.DamagedException;
 import java.time.Duration;
@@ -47,44 +46,19 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     }
 
     private static MemberView donor(String id, long committed, Loading loading, String fault) {
-        MemberStatus status = new MemberStatus(
-                Role.FOLLOWER,
-                1,
-                "a",
+        MemberStatus status = Statuses.follower(
                 committed,
-                committed,
-                0,
-                "",
-                1,
-                1,
                 "",
                 loading,
                 Map.of(),
                 fault,
                 QUICK,
-                new Integrity(Integrity.Check.NONE, !fault.isEmpty(), null),
-                Candidacy.DEFAULT);
+                new Integrity(Integrity.Check.NONE, !fault.isEmpty(), null));
         return new MemberView(follower(id, 10, QUICK).member(), false, status, 0);
     }
 
     private static MemberStatus status(long applied, Duration syncTime) {
-        return new MemberStatus(
-                Role.FOLLOWER,
-                1,
-                "a",
-                applied,
-                applied,
-                0,
-                "",
-                1,
-                1,
-                "",
-                Loading.NONE,
-                Map.of(),
-                "",
-                syncTime,
-                null,
-                Candidacy.DEFAULT);
+        return Statuses.follower(applied, "", Loading.NONE, Map.of(), "", syncTime, null);
     }
 
     @Override

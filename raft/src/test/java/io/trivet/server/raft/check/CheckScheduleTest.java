@@ -12,8 +12,7 @@ import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.MemberStatus.Candidacy;
-import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.List;
@@ -34,23 +33,8 @@ class CheckScheduleTest {
     private static MemberView member(long applied, long checked, String digest) {
         Check check = new Check(
                 checked, false, checked > 0 && digest.isEmpty(), Loading.NONE, digest, false, Verdict.UNKNOWN);
-        MemberStatus status = new MemberStatus(
-                Role.FOLLOWER,
-                1,
-                "a",
-                applied,
-                applied,
-                0,
-                "",
-                1,
-                1,
-                "",
-                Loading.NONE,
-                Map.of(),
-                "",
-                Duration.ZERO,
-                new Integrity(check, false, null),
-                Candidacy.DEFAULT);
+        MemberStatus status = Statuses.follower(
+                applied, "", Loading.NONE, Map.of(), "", Duration.ZERO, new Integrity(check, false, null));
         return new MemberView(Settings.member("a", "a:1", "a:2"), false, status, 0);
     }
 

@@ -12,18 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ElectionTimerTest {
     private static final long STALL = Duration.ofMillis(200).toNanos();
 
+    @AutoClose("stop")
     private final ElectionTimer timer = new ElectionTimer("test", CompletableFuture.completedFuture(null), () -> false);
-
-    @AfterEach
-    void stop() {
-        timer.stop();
-    }
 
     @Test
     void when_theProcessWasStalled_then_aTaskLeavesOthersAsMuchTimeToReadWhatHasArrived() {

@@ -7,13 +7,10 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
-import java.time.Duration;
+import io.trivet.server.raft.peer.Statuses;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClusterSpaceTest implements OwnCondition {
@@ -40,23 +37,7 @@ class ClusterSpaceTest implements OwnCondition {
     @Test
     void when_aMemberHasNoSpaceForASnapshot_then_writesGoOn() {
         leadership.started(1);
-        other = new MemberStatus(
-                Role.FOLLOWER,
-                1,
-                "n1",
-                1,
-                1,
-                0,
-                "test",
-                2,
-                2,
-                "too large",
-                new Loading(0, 100),
-                Map.of(),
-                "",
-                Duration.ZERO,
-                null,
-                Candidacy.DEFAULT);
+        other = Statuses.loading(1, "too large");
         assertEquals("", look());
     }
 

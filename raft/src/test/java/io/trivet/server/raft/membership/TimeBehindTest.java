@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.MemberStatus.Candidacy;
-import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -99,25 +98,7 @@ class TimeBehindTest {
     }
 
     private void answer(long applied, Map<String, Duration> own) {
-        behind.answered(
-                "b",
-                new MemberStatus(
-                        Role.FOLLOWER,
-                        1,
-                        "a",
-                        applied,
-                        applied,
-                        0,
-                        "",
-                        1,
-                        1,
-                        "",
-                        Loading.NONE,
-                        own,
-                        "",
-                        Duration.ZERO,
-                        null,
-                        Candidacy.DEFAULT));
+        behind.answered("b", Statuses.follower(applied, "", Loading.NONE, own, "", Duration.ZERO, null));
     }
 
     private long millis(String member) {

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The address of the member b leads to various nodes, over real connections. */
@@ -41,14 +41,11 @@ class MemberHandshakeTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Address ELSEWHERE = new Address("127.0.0.1", 2);
 
+    @AutoClose
     private final TestMembers members = new TestMembers();
+
     private final Address address = TestMembers.freeAddress();
     private final AtomicInteger served = new AtomicInteger();
-
-    @AfterEach
-    void disconnect() {
-        members.close();
-    }
 
     private void serve(NodeIdentity node, Address own) {
         members.serve(address, new IdentityCheck(TestMembers.config(node.nodeId(), own), () -> node), request -> {

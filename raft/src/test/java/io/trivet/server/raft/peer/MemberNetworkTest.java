@@ -19,8 +19,6 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.node.PreVote;
-import io.trivet.server.raft.node.PreVoteRules;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Message;
@@ -33,19 +31,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What an election needs must not wait for what a busy member does. */
 class MemberNetworkTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
+    @AutoClose
     private final TestMembers members = new TestMembers();
-
-    @AfterEach
-    void disconnect() {
-        members.close();
-    }
 
     @Test
     void when_allThreadsForSnapshotsAreBusy_then_pingsAndVotesAreAnswered() throws Exception {
@@ -61,7 +55,7 @@ class MemberNetworkTest {
             network.listen();
             network.takePartInRaft(
                     never -> {},
-                    new NoLeader(),
+                    new NoLeader(EntryId.NONE),
                     new RaftGuards(any -> true, any -> true, any -> true, any -> true, any -> true, term -> false),
                     0);
             ask(address, PingRequest.newBuilder().setSendTimestamp(1).build());
@@ -95,7 +89,7 @@ class MemberNetworkTest {
             assertFalse(network.mayAskForVote(trusted));
             network.takePartInRaft(
                     never -> {},
-                    new NoLeader(),
+                    new NoLeader(EntryId.NONE),
                     new RaftGuards(any -> true, any -> true, any -> true, any -> true, trusted::equals, term -> false),
                     0);
             assertTrue(network.mayAskForVote(trusted));
@@ -173,23 +167,6 @@ class MemberNetworkTest {
         Address member = TestMembers.freeAddress();
         client.invokeAsync(new Endpoint(member.host(), member.port()), request, callback, PATIENCE.toMillis());
         assertTrue(failed.get().getMessage().contains("may not ask"));
-    }
-
-    private static final class NoLeader implements PreVoteRules {
-        @Override
-        public Address leader() {
-            return null;
-        }
-
-        @Override
-        public boolean grants(PreVote request, boolean granted) {
-            return granted;
-        }
-
-        @Override
-        public EntryId lastEntry() {
-            return EntryId.NONE;
-        }
     }
 
     private final class Connections extends DefaultJRaftServiceFactory implements MemberNetwork.ConnectionSource {

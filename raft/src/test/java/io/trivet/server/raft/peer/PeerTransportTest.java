@@ -22,19 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerTransportTest {
     private static final int REQUESTS = 800;
 
+    @AutoClose
     private final TestMembers members = new TestMembers();
-
-    @AfterEach
-    void disconnect() {
-        members.close();
-    }
 
     @Test
     @Tag("gate")

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,9 @@ class RecipientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<Kind> DATA = List.of(Kind.READ_LOG, Kind.OFFER_SNAPSHOT);
 
+    @AutoClose
     private final TestMembers nodes = new TestMembers();
+
     private final Address donor = TestMembers.freeAddress();
     private final Set<String> members = ConcurrentHashMap.newKeySet();
 
@@ -35,11 +37,6 @@ class RecipientTest {
         ((JRaftRpcServer)
                         nodes.serve(donor, request -> CompletableFuture.completedFuture(PeerResponse.ok(new byte[0]))))
                 .giveDataTo(members::contains);
-    }
-
-    @AfterEach
-    void close() {
-        nodes.close();
     }
 
     private boolean gets(TestMembers asking, Kind kind, String body) {

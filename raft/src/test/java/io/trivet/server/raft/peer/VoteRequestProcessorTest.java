@@ -6,17 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
-import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Fence;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.node.PreVote;
-import io.trivet.server.raft.node.PreVoteRules;
 import java.lang.reflect.Proxy;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** JRaft grants every vote here, as it does for the address that it has voted for in a term. */
-class VoteRequestProcessorTest implements PreVoteRules {
+class VoteRequestProcessorTest {
     private EntryId own = EntryId.NONE;
 
     @Test
@@ -53,23 +49,8 @@ class VoteRequestProcessorTest implements PreVoteRules {
                 .build();
         RaftGuards guards =
                 new RaftGuards(any -> true, any -> true, any -> true, any -> true, any -> true, term -> false);
-        return ((RequestVoteResponse) new VoteRequestProcessor(Runnable::run, this, guards, 0, fence)
+        return ((RequestVoteResponse) new VoteRequestProcessor(Runnable::run, new NoLeader(own), guards, 0, fence)
                         .processRequest0(jraft, request, null))
                 .getGranted();
-    }
-
-    @Override
-    public @Nullable Address leader() {
-        return null;
-    }
-
-    @Override
-    public boolean grants(PreVote request, boolean granted) {
-        return granted;
-    }
-
-    @Override
-    public EntryId lastEntry() {
-        return own;
     }
 }

@@ -38,7 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +51,13 @@ class LogPagesTest {
     private Path folder;
 
     private final List<Damage> damages = new ArrayList<>();
+
+    @AutoClose
     private SegmentedLog log;
+
+    @AutoClose
     private Store store;
+
     private long index;
     private long term = 1;
     private long firstTerm;
@@ -70,12 +75,6 @@ class LogPagesTest {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         elect();
         commit(new Command.RaiseLevel(Level.NEWEST));
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        store.close();
-        log.close();
     }
 
     private void elect() throws IOException {

@@ -50,7 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +76,10 @@ class SnapshotDownloadTest {
     private long freeBytes = UNLIMITED;
     private Runnable whileSending = () -> {};
     private Predicate<GetFileRequest> maySend = request -> true;
+
+    @AutoClose
     private Store followersStore;
+
     private DownloadGate gate;
     private PartialSnapshot partial;
     private SnapshotFolders follower;
@@ -88,11 +91,6 @@ class SnapshotDownloadTest {
         gate = new DownloadGate(
                 (loading, files) -> loading.totalBytes() - loading.loadedBytes() > freeBytes ? "full" : "",
                 followersStore::appliedIndex);
-    }
-
-    @AfterEach
-    void close() {
-        followersStore.close();
     }
 
     @Test

@@ -12,10 +12,9 @@ import io.trivet.server.folder.Inodes;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.PlayedDisk;
 import io.trivet.server.raft.storage.PlayedLog;
@@ -35,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,41 +138,9 @@ class SnapshotScheduleTest {
     @Test
     void when_memberWaitsForSpace_then_nobodyWaitsForIt() {
         apply(ENTRIES);
-        update(new MemberStatus(
-                Role.FOLLOWER,
-                1,
-                "node1",
-                4,
-                4,
-                0,
-                "test",
-                1,
-                1,
-                "",
-                new Loading(0, 100),
-                Map.of(),
-                "",
-                Duration.ZERO,
-                null,
-                Candidacy.DEFAULT));
+        update(Statuses.loading(4, ""));
         assertEquals(0, run());
-        update(new MemberStatus(
-                Role.FOLLOWER,
-                1,
-                "node1",
-                4,
-                4,
-                0,
-                "test",
-                1,
-                1,
-                "full",
-                new Loading(0, 100),
-                Map.of(),
-                "",
-                Duration.ZERO,
-                null,
-                Candidacy.DEFAULT));
+        update(Statuses.loading(4, "full"));
         assertEquals(1, run());
     }
 

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +41,8 @@ class LimitedStoreTest {
     private final ManualScheduler clock = new ManualScheduler();
     private final PlayedDisk disk = new PlayedDisk();
     private NodeConfig config;
+
+    @AutoClose
     private DataFolder folder;
 
     @BeforeEach
@@ -49,11 +51,6 @@ class LimitedStoreTest {
         folder = DataFolder.open(config);
         disk.totalBytes = 40 * MIB;
         disk.freeBytes = 3 * MIB;
-    }
-
-    @AfterEach
-    void unlock() throws Exception {
-        folder.close();
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,16 +36,13 @@ class StorageSpaceTest {
 
     private final ManualScheduler clock = new ManualScheduler();
     private final PlayedDisk disk = new PlayedDisk();
+
+    @AutoClose
     private Store store;
 
     @BeforeEach
     void open() {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

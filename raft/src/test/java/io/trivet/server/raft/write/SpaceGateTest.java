@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,9 @@ class SpaceGateTest implements OwnCondition {
     private static final Command PUT = new Command.Put(KEY, new byte[0], "", Condition.ALWAYS);
     private static final Command DELETE = new Command.Delete(KEY, Condition.ALWAYS);
 
+    @AutoClose
     private TestQueue node;
+
     private SpaceGate gate;
     private String shortage = "";
     private boolean compactionFreesSpace = true;
@@ -55,11 +57,6 @@ class SpaceGateTest implements OwnCondition {
     @Override
     public int clusterLevel() {
         return Level.NEWEST;
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     @Test

@@ -38,7 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -53,18 +53,15 @@ class WriteQueueTest {
     private static final String NOT_LEADING = "NO_LEADER: this node does not lead";
     private static final String UNKNOWN = "Unknown: the deadline passed before the write was known to be applied";
 
+    @AutoClose
     private TestQueue node;
+
     private List<Sent> sent;
 
     @BeforeEach
     void open(@TempDir Path folder) {
         node = new TestQueue(folder);
         sent = node.sent;
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     /** So that no write waits for the cluster's level. */
