@@ -33,7 +33,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,20 +43,13 @@ import org.junit.jupiter.api.io.TempDir;
 class AuditTest {
     private static final byte[] KEY = key("k");
 
-    @TempDir
-    Path folder;
-
+    @AutoClose
     private Database database;
 
     @BeforeEach
-    void open() {
+    void open(@TempDir Path folder) {
         OpenStore.create(folder.resolve("store"), "test", Rows.SMALL);
         database = Database.open(folder.resolve("store"), Rows.SMALL);
-    }
-
-    @AfterEach
-    void close() {
-        database.close();
     }
 
     private void apply(List<Entry> entries) {

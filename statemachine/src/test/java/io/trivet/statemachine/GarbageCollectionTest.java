@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,9 @@ class GarbageCollectionTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private Store store;
+
     private long index;
 
     @BeforeEach
@@ -58,11 +60,6 @@ class GarbageCollectionTest {
 
     private void open() {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, WRITE_BUFFER));
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.testing.JavaProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -46,18 +48,14 @@ class KillTest {
     }
 
     private void runAndKill(long seed, String until, int millis) throws IOException, InterruptedException {
-        Process victim = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+IgnoreUnrecognizedVMOptions",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djava.io.tmpdir=" + folder, // RocksDB's library, which a killed process leaves
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        CrashVictim.class.getName(),
-                        folder.toString(),
-                        Long.toString(seed),
-                        Integer.toString(LOG_SIZE))
+        List<String> options = List.of(
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "--enable-native-access=ALL-UNNAMED",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + folder); // RocksDB's library, which a killed process leaves
+        Process victim = JavaProcess.of(
+                        options, CrashVictim.class, folder.toString(), Long.toString(seed), Integer.toString(LOG_SIZE))
+                .redirectErrorStream(false)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output =

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,9 @@ class LockListTest {
     @Parameter
     boolean isIndexed;
 
+    @AutoClose
     private Store store;
+
     private long index;
     private long millis = 10_000;
 
@@ -52,11 +54,6 @@ class LockListTest {
             apply(new Command.RaiseLevel(Level.NEWEST));
             apply(NOTHING_IS_OVER);
         }
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

@@ -33,7 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,17 +46,14 @@ class LongValuesTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private Store store;
+
     private long index;
 
     @BeforeEach
     void open() {
         store = Store.open(folder.resolve("store"), "test", Rows.SMALL);
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     private Outcome apply(Command command) {

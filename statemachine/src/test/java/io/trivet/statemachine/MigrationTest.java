@@ -42,7 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,18 +59,16 @@ class MigrationTest {
     private Path folder;
 
     private final List<Entry> log = new ArrayList<>();
+
+    @AutoClose
     private Store store;
+
     private long time = 1_000;
 
     @BeforeEach
     void open() {
         store = Store.open(folder.resolve("store"), "test", Rows.SMALL);
         apply(new Command.RaiseLevel(Level.NEWEST));
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     private Outcome apply(Command command) {

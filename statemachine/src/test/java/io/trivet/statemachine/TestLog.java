@@ -63,7 +63,7 @@ public final class TestLog {
         return replayed != null ? replayed : ThreadLocalRandom.current().nextLong(1_000_000_000);
     }
 
-    static byte[] key(String text) {
+    public static byte[] key(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.list;
 
+import static io.trivet.statemachine.TestLog.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,30 +31,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeletedKeysTest {
     private static final int DELETED = 45_000;
 
-    @TempDir
-    private Path folder;
-
+    @AutoClose
     private Store store;
+
     private long index;
 
     @BeforeEach
-    void open() {
+    void open(@TempDir Path folder) {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(8 << 20, 1 << 20, 8 << 20));
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     private void apply(List<Command> commands) {
         byte[] entry = ProposalCodec.encode(
                 new Proposal(1, commands.stream().map(Write::new).toList()));
         store.apply(List.of(new Entry(++index, 1, ByteBuffer.wrap(entry))));
-    }
-
-    private static byte[] key(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private static Command put(String key) {

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.list;
 
+import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -105,9 +106,5 @@ class FilteredRecordsTest {
 
     private static String key(Item item) {
         return new String(item.key(), StandardCharsets.US_ASCII);
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -30,7 +30,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,26 +41,20 @@ class RangeCountsTest {
     private static final int KEYS = 24 * RangeCounts.SPAN_KEYS;
     private static final int ROUNDS = 300;
 
-    @TempDir
-    private Path folder;
-
+    @AutoClose
     private Store store;
+
     private long index;
     private final BitSet present = new BitSet();
 
     @BeforeEach
-    void fill() {
+    void fill(@TempDir Path folder) {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(8 << 20, 1 << 20, 8 << 20));
         apply(new Command.RaiseLevel(Level.NEWEST));
         // With room between the keys, so that spans can grow.
         for (int from = 0; from < 8 * KEYS; from += 8_000) {
             put(IntStream.range(0, 1_000).map(i -> 8 * i), from);
         }
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

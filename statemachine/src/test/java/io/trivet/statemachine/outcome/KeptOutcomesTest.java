@@ -1,5 +1,6 @@
 package io.trivet.statemachine.outcome;
 
+import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,25 +28,15 @@ class KeptOutcomesTest {
     private static final String HOURS_100 = "0000000015752a00";
     private static final String NUMBER = "0000000000000000";
 
-    @TempDir
-    private Path folder;
-
+    @AutoClose
     private Database database;
+
     private KeptOutcomes outcomes;
 
     @BeforeEach
-    void open() {
+    void open(@TempDir Path folder) {
         database = Database.create(folder.resolve("store"), new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         outcomes = new KeptOutcomes(database, 3, MAX_BYTES);
-    }
-
-    @AfterEach
-    void close() {
-        database.close();
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Writes after each so many, as replicas do it that group entries differently. */

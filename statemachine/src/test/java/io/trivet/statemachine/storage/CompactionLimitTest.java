@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,17 +28,14 @@ class CompactionLimitTest {
 
     private final Random random = new Random(1);
     private Path folder;
+
+    @AutoClose
     private Database database;
 
     @BeforeEach
     void create(@TempDir Path temporary) {
         folder = temporary.resolve("db");
         database = Database.create(folder, OPTIONS);
-    }
-
-    @AfterEach
-    void close() {
-        database.close();
     }
 
     @Test

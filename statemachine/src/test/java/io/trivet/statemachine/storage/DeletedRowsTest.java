@@ -1,5 +1,6 @@
 package io.trivet.statemachine.storage;
 
+import static io.trivet.statemachine.TestLog.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +20,6 @@ import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult.Page;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,10 +79,6 @@ class DeletedRowsTest {
             }
             apply(commands);
         }
-    }
-
-    private static byte[] key(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] job(int number) {

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.storage;
 
+import static io.trivet.statemachine.TestLog.key;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -234,10 +234,6 @@ class RowCacheTest {
 
     private byte[] get(byte[] key) {
         return cache.get(key, RowCache.hash(key));
-    }
-
-    private static byte[] key(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] bytes(int length, int value) {

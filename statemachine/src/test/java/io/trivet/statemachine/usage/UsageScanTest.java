@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,16 +44,13 @@ class UsageScanTest {
     private final Random random = new Random(seed);
     private final Map<String, Long> current = new HashMap<>();
     private final List<Superseded> history = new ArrayList<>();
+
+    @AutoClose
     private Store store;
 
     @BeforeEach
     void open() {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test
