@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,16 +92,14 @@ class AccessTest {
         CALLS.put(route, new Call(needs, target, body));
     }
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     /** By what they allow. */
     private static final Map<String, String> TOKENS = new LinkedHashMap<>();
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder, "auth.root_token=" + ROOT, "auth.open_metrics=false");
         node.awaitReady();
         TOKENS.put("read", token("{'access':'read','prefix':'in/'}"));
@@ -115,11 +113,6 @@ class AccessTest {
             assertEquals(
                     201, send(ROOT, "PUT", "/v1/kv/" + side + "k", "secret").statusCode());
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static String token(String allow) throws Exception {

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +47,10 @@ class AuditTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static TestNode curious;
 
     @BeforeAll
@@ -57,12 +60,6 @@ class AuditTest {
         curious = new TestNode(
                 folder.resolve("curious"), "audit.file=" + folder.resolve("reads.log"), "audit.reads=true");
         curious.awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-        curious.close();
     }
 
     static List<String> writingCalls() throws Exception {

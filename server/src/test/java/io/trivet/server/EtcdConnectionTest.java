@@ -1,5 +1,7 @@
 package io.trivet.server;
 
+import static io.trivet.server.RawGrpc.putOf;
+import static io.trivet.server.RawGrpc.watchOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,12 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.LeaderRequest;
 import io.trivet.etcd.LeaseKeepAliveRequest;
-import io.trivet.etcd.PutRequest;
 import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.etcd.WatchCreateRequest;
-import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawGrpc.Received;
 import io.trivet.server.http.connection.ClientConnections;
@@ -88,7 +87,7 @@ class EtcdConnectionTest {
             Set<Integer> expected = new HashSet<>();
             for (int i = 0; i < 100; i++) {
                 int call = client.begin(RawGrpc.PUT);
-                String put = RawGrpc.text(put("k" + i, "x"));
+                String put = RawGrpc.text(putOf("k" + i, "x"));
                 if (i % 4 == 0) {
                     client.http2.reset(call);
                     client.http2.send(RawHttp2.DATA, RawHttp2.END_STREAM, call, put); // as grpc-java does
@@ -116,9 +115,7 @@ class EtcdConnectionTest {
             assertTrue(client.next(watch).as(WatchResponse.parser()).getCreated());
             waiting.add(watch);
         }
-        int put = client.begin(RawGrpc.PUT);
-        client.send(put, put("popular", "x"));
-        client.end(put);
+        int put = client.request(RawGrpc.PUT, putOf("popular", "x"));
         boolean isPut = false;
         while (!waiting.isEmpty() || !isPut) {
             Received next = client.next();
@@ -135,13 +132,11 @@ class EtcdConnectionTest {
         for (int i = 1; i <= ClientConnections.MAX_STREAMS; i++) {
             int call = client.begin(RawGrpc.WATCH);
             if (i % 500 == 0) { // reads what has come of all
-                client.send(call, request("k"));
+                client.send(call, watchOf("k"));
                 assertTrue(client.next(call).as(WatchResponse.parser()).getCreated());
             }
         }
-        int refused = client.begin(RawGrpc.PUT);
-        client.send(refused, put("refused", "x"));
-        client.end(refused);
+        int refused = client.request(RawGrpc.PUT, putOf("refused", "x"));
         assertEquals(new Received(refused, null, "RST_STREAM 7"), client.next());
         client.http2.reset(1);
         client.http2.reset(3);
@@ -155,7 +150,7 @@ class EtcdConnectionTest {
         startImpatient();
         RawGrpc silent = new RawGrpc(node.port());
         int watch = silent.begin(RawGrpc.WATCH);
-        silent.send(watch, request("silent"));
+        silent.send(watch, watchOf("silent"));
         assertTrue(silent.next(watch).as(WatchResponse.parser()).getCreated());
         put("k");
         int pings = 0;
@@ -173,7 +168,7 @@ class EtcdConnectionTest {
     @Test
     void when_aLargeRangeIsMade_then_pingsAreAnsweredBefore() throws Exception {
         for (int i = 0; i < 12; i++) {
-            client.call(RawGrpc.PUT, put("large/" + i, "x".repeat(MIB - 1_000)), PutResponse.parser());
+            client.put(putOf("large/" + i, "x".repeat(MIB - 1_000)));
         }
         int range = client.begin(RawGrpc.RANGE);
         client.send(
@@ -198,7 +193,7 @@ class EtcdConnectionTest {
         int unread = watch("large");
         assertTrue(client.next(unread).as(WatchResponse.parser()).getCreated());
         client.leaveUnread(unread);
-        client.call(RawGrpc.PUT, put("large", "x".repeat(MIB)), PutResponse.parser());
+        client.put(putOf("large", "x".repeat(MIB)));
         assertEquals("RST_STREAM 2", client.next(unread).end());
         put("k");
         Poll.until(() -> metric("trivet_watches 0.0"));
@@ -232,7 +227,7 @@ class EtcdConnectionTest {
         assertEquals("GOAWAY " + Integer.MAX_VALUE, client.next(0).end());
         RawHttp2 again = new RawHttp2(TestTls.connect(node.port())); // as clients do at once
         int late = client.begin(RawGrpc.PUT); // sent before the client has read that
-        client.send(late, put("late", "x"));
+        client.send(late, putOf("late", "x"));
         client.end(late);
         Map<Integer, String> ends = new HashMap<>();
         while (ends.size() < 4) {
@@ -264,7 +259,7 @@ class EtcdConnectionTest {
         int late = client.begin(RawGrpc.PUT);
         assertEquals("GOAWAY " + slow, client.next(0).end());
         assertEquals("RST_STREAM 7", client.next(late).end());
-        client.send(slow, put("slow", "x"));
+        client.send(slow, putOf("slow", "x"));
         client.end(slow);
         assertTrue(client.next(slow).as(PutResponse.parser()).hasHeader());
         stop.join();
@@ -276,7 +271,7 @@ class EtcdConnectionTest {
     @Test
     void when_theNodeStopsWhileALargeRangeIsSent_then_itIsSentToItsEnd() throws Exception {
         for (int i = 0; i < 4; i++) {
-            client.call(RawGrpc.PUT, put("large/" + i, "x".repeat(MIB - 1_000)), PutResponse.parser());
+            client.put(putOf("large/" + i, "x".repeat(MIB - 1_000)));
         }
         int range = client.begin(RawGrpc.RANGE);
         client.leaveUnread(range);
@@ -329,7 +324,7 @@ class EtcdConnectionTest {
         Map<Integer, String> rest = new HashMap<>();
         for (int i = 0; i < 200; i++) {
             int call = client.begin(RawGrpc.PUT);
-            String put = RawGrpc.text(put("k" + i, "x".repeat(100)));
+            String put = RawGrpc.text(putOf("k" + i, "x".repeat(100)));
             client.http2.send(RawHttp2.DATA, 0, call, put.substring(0, 50));
             rest.put(call, put.substring(50));
         }
@@ -366,7 +361,7 @@ class EtcdConnectionTest {
         assertEquals("3 etcdserver: request is too large", client.next(largePut).end());
         put("k");
         assertThrows(
-                IOException.class, () -> client.call("/etcdserverpb.None/None", request("k"), WatchResponse.parser()));
+                IOException.class, () -> client.call("/etcdserverpb.None/None", watchOf("k"), WatchResponse.parser()));
     }
 
     /** Go's client sends a call's headers and message together, and Undertow parses the frames that it has read one by one. */
@@ -400,7 +395,7 @@ class EtcdConnectionTest {
 
     @Test
     void when_aBandwidthPingFollowsLittleData_then_itIsAcknowledgedLater_andOtherwiseAtOnce() throws Exception {
-        client.call(RawGrpc.PUT, put("long", "x".repeat(40_000)), PutResponse.parser());
+        client.put(putOf("long", "x".repeat(40_000)));
         assertEquals(List.of(OTHER_PING, BANDWIDTH_PING), acknowledgedPings());
 
         client.call(
@@ -416,7 +411,7 @@ class EtcdConnectionTest {
             client.http2.hold();
             client.http2.begin();
             client.http2.post(1, RawGrpc.PUT, "content-type", "application/grpc");
-            client.send(1, put("long", "x".repeat(length)));
+            client.send(1, putOf("long", "x".repeat(length)));
             client.end(1);
             try (Socket socket = TestTls.connect(node.port())) {
                 socket.setSoTimeout(10_000);
@@ -455,26 +450,16 @@ class EtcdConnectionTest {
 
     private int watch(String key) throws IOException {
         int call = client.begin(RawGrpc.WATCH);
-        client.send(call, request(key));
+        client.send(call, watchOf(key));
         return call;
-    }
-
-    private static WatchRequest request(String key) {
-        return WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key)))
-                .build();
     }
 
     private static ByteString utf8(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    private static PutRequest put(String key, String value) {
-        return PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8(value)).build();
-    }
-
     private void put(String key) throws IOException {
-        client.call(RawGrpc.PUT, put(key, "x"), PutResponse.parser());
+        client.put(putOf(key, "x"));
     }
 
     private boolean metric(String line) throws Exception {

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.testing.Utf8.base64;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,30 +32,19 @@ class EtcdGatewayTest {
     private static final AtomicInteger PREFIXES = new AtomicInteger();
     private static final Pattern KEY = Pattern.compile("<([^<>]*)>");
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     private final String prefix = "g" + PREFIXES.incrementAndGet() + "/";
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = TestNode.settled(folder, "limits.default_timeout=60s"); // clients of the gateway cannot ask for more
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     private HttpResponse<String> send(String path, String body) throws Exception {
-        String sent = KEY.matcher(body.replace('\'', '"')).replaceAll(key -> encoded(prefix + key.group(1)));
+        String sent = KEY.matcher(body.replace('\'', '"')).replaceAll(key -> base64(prefix + key.group(1)));
         return node.send("POST", "/v3/" + path, sent);
-    }
-
-    private static String encoded(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String decoded(JsonNode text) {
@@ -93,7 +83,7 @@ class EtcdGatewayTest {
         long first = revision(call("kv/put", "{'key':'<a>','value':'<2>'}"));
         call("kv/put", "{'key':'<b>','value':'<1>'}");
         call("kv/put", "{'key':'<c>','value':'<3>'}");
-        String range = "'key':'<>','range_end':'" + encoded(prefix.replace('/', '0')) + "'";
+        String range = "'key':'<>','range_end':'" + base64(prefix.replace('/', '0')) + "'";
         JsonNode two = call("kv/range", "{" + range + ",'limit':2,'sort_target':'VALUE'}");
         assertEquals(prefix + "b", decoded(two.path("kvs").path(0).path("key")));
         assertEquals(2, two.path("kvs").size());
@@ -126,7 +116,7 @@ class EtcdGatewayTest {
             assertEquals(left > 3, page.path("more").asBoolean());
             String last =
                     decoded(page.path("kvs").path(page.path("kvs").size() - 1).path("key"));
-            page = call("kv/range", "{'key':'" + encoded(last + "\0") + "'" + end + ",'revision':" + revision + "}");
+            page = call("kv/range", "{'key':'" + base64(last + "\0") + "'" + end + ",'revision':" + revision + "}");
         }
         assertEquals(0, page.path("count").asInt());
     }
@@ -153,7 +143,7 @@ class EtcdGatewayTest {
         double before = logEntries();
         List<CompletableFuture<HttpResponse<String>>> updates = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            String key = "'" + encoded(prefix + i) + "'";
+            String key = "'" + base64(prefix + i) + "'";
             String update = "{'compare':[{'key':" + key + ",'target':'MOD'}],'success':[{'request_put':{'key':" + key
                     + "}}],'failure':[{'request_range':{'key':" + key + "}}]}";
             updates.add(node.sending("POST", "/v3/kv/txn", update.replace('\'', '"')));
@@ -220,7 +210,7 @@ class EtcdGatewayTest {
         for (int i = 0; i < 46; i++) {
             assertEquals(201, node.send("PUT", "/v1/kv/" + prefix + i, value).statusCode());
         }
-        String range = "{'key':'<>','range_end':'" + encoded(prefix.replace('/', '0')) + "'}";
+        String range = "{'key':'<>','range_end':'" + base64(prefix.replace('/', '0')) + "'}";
         JsonNode deleted = call("kv/deleterange", range);
         assertEquals("46", deleted.path("deleted").asText());
         JsonNode left = call("kv/range", range);
@@ -252,15 +242,7 @@ class EtcdGatewayTest {
     @Test
     void when_aLockIsHeld_then_theNextHasItOnceItIsReleased() throws Exception {
         String first = call("lock/lock", "{'name':'<l>'}").path("key").asText();
-        CompletableFuture<JsonNode> second = CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return call("lock/lock", "{'name':'<l>'}");
-                    } catch (Exception e) {
-                        throw new IllegalStateException(e);
-                    }
-                },
-                OwnThread::run);
+        CompletableFuture<JsonNode> second = OwnThread.call(() -> call("lock/lock", "{'name':'<l>'}"));
         String queue = "{'key':'<l/>','range_end':'<l0>','count_only':true}";
         Poll.until(() -> call("kv/range", queue).path("count").asText().equals("2"));
         assertFalse(second.isDone());

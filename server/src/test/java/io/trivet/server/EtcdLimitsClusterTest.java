@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.RawGrpc.watchOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,13 +13,11 @@ import io.trivet.etcd.AuthRoleAddResponse;
 import io.trivet.etcd.DeleteRangeRequest;
 import io.trivet.etcd.DeleteRangeResponse;
 import io.trivet.etcd.PutRequest;
-import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.RequestOp;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
-import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.testing.Poll;
@@ -29,7 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +43,8 @@ class EtcdLimitsClusterTest {
     private static final int RECORDS = 110_000;
 
     private static final int FIRST = 1_000_000;
+
+    @AutoClose
     private static TestCluster cluster;
 
     @BeforeAll
@@ -51,14 +52,9 @@ class EtcdLimitsClusterTest {
         cluster = new TestCluster(folder, null, "limits.max_watches=" + MAX_WATCHES, "http.max_connections=10");
     }
 
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
     @Test
     void when_aNodeHasNoRoomForAWatch_then_theClientIsSentToTheNextNode() throws Exception {
-        WatchRequest watch = watch("watched");
+        WatchRequest watch = watchOf("watched");
         try (RawGrpc client = new RawGrpc(cluster.port(0))) {
             int call = client.begin(RawGrpc.WATCH);
             for (int i = 0; i < MAX_WATCHES; i++) { // more than the node has connections
@@ -95,7 +91,7 @@ class EtcdLimitsClusterTest {
                 RawGrpc other = new RawGrpc(cluster.port(2))) {
             fill(client, prefix);
             int watch = other.begin(RawGrpc.WATCH);
-            other.send(watch, watch(prefix + FIRST));
+            other.send(watch, watchOf(prefix + FIRST));
             other.next(watch);
             int call = delete(client, prefix, "1M");
             other.next(watch);
@@ -108,19 +104,13 @@ class EtcdLimitsClusterTest {
             }
             String last = prefix + (FIRST + RECORDS / 2) + "+";
             written.add(last);
-            PutResponse disturbed = other.call(RawGrpc.PUT, put(last), PutResponse.parser());
+            long disturbed = other.put(put(last));
 
             DeleteRangeResponse deleted = client.next(call).as(DeleteRangeResponse.parser());
             assertEquals(RECORDS, deleted.getDeleted());
             assertEquals(written, keys(other, prefix, 1_000));
-            return deleted.getHeader().getRevision() > disturbed.getHeader().getRevision();
+            return deleted.getHeader().getRevision() > disturbed;
         }
-    }
-
-    private static WatchRequest watch(String key) {
-        return WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes(key)))
-                .build();
     }
 
     /** Each change is a log entry, and so is each attempt that another change has overtaken. */
@@ -175,15 +165,14 @@ class EtcdLimitsClusterTest {
     }
 
     private static int delete(RawGrpc client, String prefix, String timeout) throws IOException {
-        int call = client.begin(RawGrpc.DELETE, "grpc-timeout", timeout);
-        client.send(
-                call,
+        return client.request(
+                RawGrpc.DELETE,
                 DeleteRangeRequest.newBuilder()
                         .setKey(bytes(prefix))
                         .setRangeEnd(end(prefix))
-                        .build());
-        client.end(call);
-        return call;
+                        .build(),
+                "grpc-timeout",
+                timeout);
     }
 
     private static Set<String> keys(RawGrpc client, String prefix, int limit) throws IOException {

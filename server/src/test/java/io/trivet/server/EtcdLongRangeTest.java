@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.server.RawGrpc.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import io.trivet.etcd.CompactionRequest;
 import io.trivet.etcd.CompactionResponse;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.PutRequest;
-import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.RangeStreamResponse;
@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +45,7 @@ class EtcdLongRangeTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -53,23 +54,13 @@ class EtcdLongRangeTest {
         write('a');
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     /** Puts all records, each with a value of its own. */
     private static long write(char first) throws IOException {
         long revision = 0;
         try (RawGrpc client = new RawGrpc(node.port())) {
             for (int i = 0; i < RECORDS; i++) {
-                PutRequest put = PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("long/" + i))
-                        .setValue(ByteString.copyFromUtf8(value(first, i)))
-                        .build();
-                revision = client.call(RawGrpc.PUT, put, PutResponse.parser())
-                        .getHeader()
-                        .getRevision();
+                PutRequest put = putOf("long/" + i, value(first, i));
+                revision = client.put(put);
             }
         }
         return revision;
@@ -83,13 +74,6 @@ class EtcdLongRangeTest {
         assertEquals(
                 IntStream.range(0, RECORDS).mapToObj(i -> value(first, i)).toList(),
                 records.stream().map(one -> one.getValue().toStringUtf8()).toList());
-    }
-
-    private static int begin(RawGrpc client, String method, RangeRequest request) throws IOException {
-        int call = client.begin(method);
-        client.send(call, request);
-        client.end(call);
-        return call;
     }
 
     @Test
@@ -115,7 +99,7 @@ class EtcdLongRangeTest {
     }
 
     private static RangeResponse merged(RawGrpc client, RangeRequest request) throws IOException {
-        return merged(client, begin(client, RANGE_STREAM, request));
+        return merged(client, client.request(RANGE_STREAM, request));
     }
 
     /** Merges the parts of an answer. Kubernetes takes one without records that says that there are more for an error. */
@@ -148,19 +132,17 @@ class EtcdLongRangeTest {
         long before = write('a');
         try (RawGrpc slow = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {
-            int range = begin(slow, RawGrpc.RANGE, ALL);
+            int range = slow.request(RawGrpc.RANGE, ALL);
             slow.awaitBeginning(range);
-            int parts = begin(other, RANGE_STREAM, ALL);
+            int parts = other.request(RANGE_STREAM, ALL);
             other.awaitBeginning(parts);
             long after = write('A');
             try (RawGrpc third = new RawGrpc(node.port())) {
                 CompactionRequest compact =
                         CompactionRequest.newBuilder().setRevision(after).build();
                 third.call("/etcdserverpb.KV/Compact", compact, CompactionResponse.parser());
-                int past = begin(
-                        third,
-                        RawGrpc.RANGE,
-                        ALL.toBuilder().setRevision(before).build());
+                int past = third.request(
+                        RawGrpc.RANGE, ALL.toBuilder().setRevision(before).build());
                 assertTrue(third.next(past).end().startsWith("11 "), "the past is not forgotten");
             }
             requireAll('a', slow.next(range).as(RangeResponse.parser()).getKvsList());
@@ -201,10 +183,10 @@ class EtcdLongRangeTest {
     void when_hundredsOfCallsAreNotRead_then_othersGetTheirAnswers_alsoOnTheSameConnection() throws Exception {
         try (RawGrpc quiet = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {
-            int last = begin(quiet, RawGrpc.RANGE, ALL);
+            int last = quiet.request(RawGrpc.RANGE, ALL);
             for (int i = 1; i < QUIET; i++) {
                 quiet.leaveUnread(last);
-                last = begin(quiet, RawGrpc.RANGE, ALL);
+                last = quiet.request(RawGrpc.RANGE, ALL);
             }
             quiet.awaitBeginning(1);
             FutureTask<RangeResponse> ofOther =

@@ -15,7 +15,7 @@ import io.trivet.etcd.WatchResponse;
 import io.trivet.testing.Poll;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,9 @@ class EtcdLongRevisionTest {
     private static final int RECORDS = 48;
     private static final String VALUE = "x".repeat(300_000);
 
+    @AutoClose
     private TestNode node;
+
     private long deleted;
 
     @BeforeEach
@@ -40,11 +42,6 @@ class EtcdLongRevisionTest {
                 .headers()
                 .firstValueAsLong("Kv-Revision")
                 .orElseThrow();
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     @Test

@@ -13,24 +13,20 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The members and alarms of a cluster, as etcd's API shows them. */
 class EtcdMembersTest {
+    @AutoClose
     private TestNode node;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder);
         node.awaitReady();
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.trivet.etcd.CampaignRequest;
 import io.trivet.etcd.CampaignResponse;
 import io.trivet.etcd.LeaderRequest;
@@ -11,7 +10,6 @@ import io.trivet.etcd.LeaderResponse;
 import io.trivet.etcd.LockRequest;
 import io.trivet.etcd.LockResponse;
 import io.trivet.etcd.PutRequest;
-import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.ResignRequest;
 import io.trivet.etcd.ResignResponse;
 import io.trivet.etcd.UnlockRequest;
@@ -20,7 +18,6 @@ import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.WatchClient.Event;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -52,10 +49,9 @@ class EtcdPatienceTest {
                     .setName(ByteString.copyFromUtf8("election"))
                     .build();
             CampaignResponse leader = holder.call(CAMPAIGN, campaign, CampaignResponse.parser());
-            int nextLock = begin(waiting, LOCK, lock);
-            int nextLeader = begin(waiting, CAMPAIGN, campaign);
-            int observe = begin(
-                    observing,
+            int nextLock = waiting.request(LOCK, lock);
+            int nextLeader = waiting.request(CAMPAIGN, campaign);
+            int observe = observing.request(
                     OBSERVE,
                     LeaderRequest.newBuilder().setName(campaign.getName()).build());
             assertEquals(
@@ -79,7 +75,7 @@ class EtcdPatienceTest {
             }
             cluster.restart(1, List.of());
 
-            holder.call(RawGrpc.PUT, PutRequest.newBuilder().setKey(NAME).build(), PutResponse.parser());
+            holder.put(PutRequest.newBuilder().setKey(NAME).build());
             assertEquals(
                     NAME,
                     waiting.next(watch)
@@ -98,13 +94,5 @@ class EtcdPatienceTest {
                     next.getLeader().getRev(),
                     observing.next(observe).as(LeaderResponse.parser()).getKv().getCreateRevision());
         }
-    }
-
-    /** Begins a call of one message. */
-    private static int begin(RawGrpc client, String method, Message message) throws IOException {
-        int call = client.begin(method);
-        client.send(call, message);
-        client.end(call);
-        return call;
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.PutRequest;
-import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.testing.RawHttp2;
@@ -40,7 +39,7 @@ class EtcdUploadTest {
                 many.http2.send(RawHttp2.DATA, 0, stream, PUT.substring(2, FRAME_BYTES));
             }
 
-            other.call(RawGrpc.PUT, put(1_000_000), PutResponse.parser());
+            other.put(put(1_000_000));
 
             for (int ended = 0; ended < 20; ) {
                 RawHttp2.Frame frame = many.http2.next();

@@ -12,7 +12,6 @@ import io.trivet.etcd.LeaseGrantResponse;
 import io.trivet.etcd.LeaseRevokeRequest;
 import io.trivet.etcd.LeaseRevokeResponse;
 import io.trivet.etcd.PutRequest;
-import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.WatchCancelRequest;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchProgressRequest;
@@ -28,8 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,28 +38,24 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdWatchTest {
     private static final int MIB = 1 << 20;
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     /** One stream for the watches, and a connection for what they hear of. */
+    @AutoClose
     private RawGrpc watching;
 
+    @AutoClose
     private RawGrpc writing;
+
     private int stream;
 
     /** The rest of the last message's events. */
     private final Queue<Event> unread = new ArrayDeque<>();
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = TestNode.settled(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @BeforeEach
@@ -69,12 +63,6 @@ class EtcdWatchTest {
         watching = new RawGrpc(node.port());
         writing = new RawGrpc(node.port());
         stream = watching.begin(RawGrpc.WATCH);
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        watching.close();
-        writing.close();
     }
 
     @Test
@@ -215,13 +203,11 @@ class EtcdWatchTest {
         create(prefix("quick/"));
         int writes = 200;
         for (int i = 0; i < writes; i++) { // on one connection, without waiting, so that many are in one log entry
-            int put = writing.begin(RawGrpc.PUT);
-            writing.send(
-                    put,
+            int put = writing.request(
+                    RawGrpc.PUT,
                     PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("quick/" + i))
                             .build());
-            writing.end(put);
         }
         long last = 0;
         for (int i = 0; i < writes; i++) {
@@ -423,9 +409,7 @@ class EtcdWatchTest {
                 .setLease(lease)
                 .build();
         try {
-            return client.call(RawGrpc.PUT, put, PutResponse.parser())
-                    .getHeader()
-                    .getRevision();
+            return client.put(put);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

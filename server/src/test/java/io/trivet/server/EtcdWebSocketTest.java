@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.testing.Utf8.base64;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,13 +12,11 @@ import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +34,7 @@ class EtcdWebSocketTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -47,11 +47,6 @@ class EtcdWebSocketTest {
         TestNode started = new TestNode(folder.resolve(name), all.toArray(String[]::new));
         started.awaitReady();
         return started;
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     /** However a test's clients have left. */
@@ -69,10 +64,6 @@ class EtcdWebSocketTest {
         });
     }
 
-    private static String encoded(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-    }
-
     private static JsonNode call(TestNode of, String method, String path, String body) throws IOException {
         HttpResponse<String> answer = of.send(method, path, body.replace('\'', '"'), "Authorization", "Bearer " + ROOT);
         assertTrue(answer.statusCode() < 300, answer.body());
@@ -80,11 +71,11 @@ class EtcdWebSocketTest {
     }
 
     private static void put(TestNode of, String key, String value) throws IOException {
-        call(of, "POST", "/v3/kv/put", "{'key':'" + encoded(key) + "','value':'" + encoded(value) + "'}");
+        call(of, "POST", "/v3/kv/put", "{'key':'" + base64(key) + "','value':'" + base64(value) + "'}");
     }
 
     private static String create(String key, int id) {
-        return "{'create_request':{'key':'" + encoded(key) + "','watch_id':" + id + "}}";
+        return "{'create_request':{'key':'" + base64(key) + "','watch_id':" + id + "}}";
     }
 
     private static RawWebSocket watch(TestNode of, String key, String header) throws IOException {
@@ -101,7 +92,7 @@ class EtcdWebSocketTest {
     }
 
     private static void assertChange(String value, JsonNode message) {
-        assertEquals(encoded(value), message.at("/result/events/0/kv/value").asText());
+        assertEquals(base64(value), message.at("/result/events/0/kv/value").asText());
     }
 
     private static int status(String path, String... headers) throws IOException {
@@ -269,7 +260,7 @@ class EtcdWebSocketTest {
                 JsonNode events = client.message().at("/result/events");
                 assertFalse(events.isEmpty());
                 for (JsonNode event : events) {
-                    assertEquals(encoded(i++ + LARGE), event.at("/kv/value").asText());
+                    assertEquals(base64(i++ + LARGE), event.at("/kv/value").asText());
                 }
             }
         }

@@ -1,22 +1,19 @@
 package io.trivet.server;
 
+import static io.trivet.server.RawGrpc.watchOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.protobuf.ByteString;
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.AuthenticateResponse;
-import io.trivet.etcd.WatchCreateRequest;
-import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawHttp.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,24 +69,12 @@ class EtcdWithoutLeaderTest {
     }
 
     private static CompletableFuture<Answer> post(TestCluster cluster, String path, String body, String token) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return cluster.ask(0, "POST", path, body, "Authorization", token);
-                    } catch (Exception e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                OwnThread::run);
+        return OwnThread.call(() -> cluster.ask(0, "POST", path, body, "Authorization", token));
     }
 
     private static int watch(RawGrpc client, String... metadata) throws IOException {
         int call = client.begin(RawGrpc.WATCH, metadata);
-        client.send(
-                call,
-                WatchRequest.newBuilder()
-                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
-                        .build());
+        client.send(call, watchOf("k"));
         assertTrue(client.next(call).as(WatchResponse.parser()).getCreated());
         return call;
     }

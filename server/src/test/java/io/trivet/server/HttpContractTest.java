@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,22 +36,15 @@ class HttpContractTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final AtomicInteger KEYS = new AtomicInteger();
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     private final String key = "/v1/kv/key" + KEYS.incrementAndGet();
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder, "limits.max_value=64KiB", "retention.revisions=1", "retention.interval=10ms");
         node.awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     // ------------------------------------------------------------------ the original calls

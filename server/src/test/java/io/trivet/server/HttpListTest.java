@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,36 +27,24 @@ class HttpListTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final AtomicInteger PREFIXES = new AtomicInteger();
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     private final String prefix = "t" + PREFIXES.incrementAndGet() + ".";
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = TestNode.settled(folder, "retention.interval=100ms", "retention.min_age=0ms", "retention.revisions=200");
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    private static HttpResponse<String> send(String method, String path, String body, String... headers)
-            throws Exception {
-        return node.send(method, path, body, headers);
-    }
-
     private long put(String key, String value) throws Exception {
-        HttpResponse<String> put = send("PUT", "/v1/kv/" + prefix + key, value, "Content-Type", "text/plain");
+        HttpResponse<String> put = node.send("PUT", "/v1/kv/" + prefix + key, value, "Content-Type", "text/plain");
         assertTrue(put.statusCode() < 300, put.body());
         return Long.parseLong(put.headers().firstValue("Kv-Revision").orElseThrow());
     }
 
     private JsonNode list(String query) throws Exception {
-        HttpResponse<String> answer = send("GET", "/v1/kv?" + query, null);
+        HttpResponse<String> answer = node.send("GET", "/v1/kv?" + query, null);
         assertEquals(200, answer.statusCode(), answer.body());
         return JSON.readTree(answer.body());
     }
@@ -72,7 +60,7 @@ class HttpListTest {
         put("b", "2");
         long created = put("a/1", "x");
         long changed = put("a/1", "grüße");
-        HttpResponse<String> answer = send("GET", "/v1/kv?prefix=" + prefix, null);
+        HttpResponse<String> answer = node.send("GET", "/v1/kv?prefix=" + prefix, null);
         assertEquals(
                 "application/json", answer.headers().firstValue("Content-Type").orElseThrow());
         assertEquals(
@@ -105,7 +93,7 @@ class HttpListTest {
 
     @Test
     void when_bytesAreNoText_then_theyStandInBase64() throws Exception {
-        assertEquals(201, send("PUT", "/v1/kv/" + prefix + "%FF/x", "a").statusCode());
+        assertEquals(201, node.send("PUT", "/v1/kv/" + prefix + "%FF/x", "a").statusCode());
         JsonNode page = list("prefix=" + prefix);
         assertFalse(page.get("items").get(0).has("key"));
         byte[] key = page.get("items").get(0).get("key_base64").binaryValue();
@@ -130,8 +118,10 @@ class HttpListTest {
             put("k15a" + pages, "new");
             put("k3" + pages, "new");
             assertEquals(
-                    204, send("DELETE", "/v1/kv/" + prefix + "k2" + pages, null).statusCode());
-            assertEquals(204, send("DELETE", "/v1/kv/" + prefix + "k29", null).statusCode());
+                    204,
+                    node.send("DELETE", "/v1/kv/" + prefix + "k2" + pages, null).statusCode());
+            assertEquals(
+                    204, node.send("DELETE", "/v1/kv/" + prefix + "k29", null).statusCode());
             page = list("limit=10&cursor=" + page.get("cursor").textValue());
             assertEquals(revision, page.get("revision").longValue());
             page.get("items")
@@ -176,9 +166,11 @@ class HttpListTest {
                     .mapToObj(i -> "{\"op\":\"put\",\"key\":\"%sk%d\",\"value\":\"v\"}".formatted(prefix, i))
                     .collect(Collectors.joining(","));
             assertEquals(
-                    200, send("POST", "/v1/txn", "{\"then\":[" + puts + "]}").statusCode());
+                    200,
+                    node.send("POST", "/v1/txn", "{\"then\":[" + puts + "]}").statusCode());
         }
-        HttpResponse<String> answer = send("GET", "/v1/kv?prefix=" + prefix, null, "Accept", "application/x-ndjson");
+        HttpResponse<String> answer =
+                node.send("GET", "/v1/kv?prefix=" + prefix, null, "Accept", "application/x-ndjson");
         assertEquals(
                 "application/x-ndjson",
                 answer.headers().firstValue("Content-Type").orElseThrow());
@@ -191,12 +183,13 @@ class HttpListTest {
         assertEquals(1_200, end.get("count").intValue());
         assertFalse(end.has("more"));
 
-        HttpResponse<String> refused = send("GET", "/v1/kv?limit=1", null, "Accept", "application/x-ndjson; q=0, */*");
+        HttpResponse<String> refused =
+                node.send("GET", "/v1/kv?limit=1", null, "Accept", "application/x-ndjson; q=0, */*");
         assertEquals(
                 "application/json", refused.headers().firstValue("Content-Type").orElseThrow());
 
         HttpResponse<String> part =
-                send("GET", "/v1/kv?limit=1100&prefix=" + prefix, null, "Accept", "application/x-ndjson");
+                node.send("GET", "/v1/kv?limit=1100&prefix=" + prefix, null, "Accept", "application/x-ndjson");
         JsonNode more = JSON.readTree(part.body().lines().toList().get(1_100));
         assertEquals(1_100, more.get("count").intValue());
         assertTrue(more.get("more").booleanValue());
@@ -216,7 +209,7 @@ class HttpListTest {
         HttpResponse<String> answer;
         do {
             put("k3", "new");
-            answer = send("GET", "/v1/kv?cursor=" + cursor, null);
+            answer = node.send("GET", "/v1/kv?cursor=" + cursor, null);
         } while (answer.statusCode() == 200);
         assertEquals(410, answer.statusCode(), answer.body());
         JsonNode problem = JSON.readTree(answer.body());
@@ -244,7 +237,7 @@ class HttpListTest {
         "colour=red, unknown_parameter"
     })
     void when_parametersAreWrong_then_theAnswerNamesThem(String query, String code) throws Exception {
-        HttpResponse<String> answer = send("GET", "/v1/kv?" + query, null);
+        HttpResponse<String> answer = node.send("GET", "/v1/kv?" + query, null);
         assertEquals(400, answer.statusCode(), answer.body());
         assertEquals(code, JSON.readTree(answer.body()).get("code").textValue());
     }

@@ -31,7 +31,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +47,7 @@ class HttpTlsTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestNode node;
 
     /** Starts a node, and waits until it serves. */
@@ -65,11 +66,6 @@ class HttpTlsTest {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     private static HttpClient client(SSLContext context, Version version) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,24 +24,17 @@ class HttpTransactionTest {
     private static final AtomicInteger KEYS = new AtomicInteger();
     private static final AtomicInteger PREFIXES = new AtomicInteger();
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     private final String prefix = "t" + PREFIXES.incrementAndGet() + "/";
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = TestNode.settled(folder, "limits.max_value=64KiB");
         // Records have their time from the first transaction on, which raises the cluster's level.
         String first = "{\"then\":[{\"op\":\"put\",\"key\":\"first\",\"value\":\"\"}]}";
         assertEquals(200, node.send("POST", "/v1/txn", first).statusCode());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {

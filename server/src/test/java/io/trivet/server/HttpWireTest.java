@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,20 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpWireTest {
     private static final String END = " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n";
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder, "limits.max_value=1MiB");
         node.awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @ParameterizedTest
@@ -507,8 +500,7 @@ class HttpWireTest {
     }
 
     private static int put(String key, String value) throws Exception {
-        return RawHttp.status(
-                node.port(), "PUT /v1/kv/" + key + END + "Content-Length: " + value.length() + "\r\n\r\n" + value);
+        return RawHttp.ask(node.port(), "PUT", "/v1/kv/" + key, value).status();
     }
 
     private static void assertServes() throws Exception {

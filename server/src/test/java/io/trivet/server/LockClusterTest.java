@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,19 +24,12 @@ class LockClusterTest {
     private static final int CLIENTS = 6;
     private static final int ROUNDS = 10;
 
-    @TempDir
-    private Path folder;
-
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
-    void start() throws Exception {
+    void start(@TempDir Path folder) throws Exception {
         cluster = new TestCluster(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     /** Reads and writes the counter in two steps, which goes wrong as soon as two hold the lock. */
@@ -136,16 +129,8 @@ class LockClusterTest {
     }
 
     private CompletableFuture<Answer> asking(int node, String body) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return cluster.ask(
-                                node, "POST", "/v1/locks/lock", body, "Idempotency-Key", body.replaceAll("\\W", ""));
-                    } catch (Exception e) {
-                        throw new IllegalStateException(e);
-                    }
-                },
-                OwnThread::run);
+        return OwnThread.call(
+                () -> cluster.ask(node, "POST", "/v1/locks/lock", body, "Idempotency-Key", body.replaceAll("\\W", "")));
     }
 
     /** Blocks until somebody waits at a node, and the log knows of it. */

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static io.trivet.testing.Utf8.base64;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,9 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.statemachine.command.Level;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,10 +20,6 @@ class LongestKeyTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FIRST = "a".repeat(4096);
     private static final String SECOND = "b".repeat(4096);
-
-    private static String base64(String key) {
-        return Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
-    }
 
     private static JsonNode send(TestNode node, String path, String body) throws IOException {
         HttpResponse<String> response =

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -39,13 +39,11 @@ class MetricsTest {
     private static final Pattern TYPE = Pattern.compile("^# TYPE (\\w+) (\\w+)$", Pattern.MULTILINE);
     private static final Pattern SAMPLE = Pattern.compile("^([a-z_][a-z0-9_]*)(\\{.*})? (\\S+)$");
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         CertificateAuthority authority = CertificateAuthority.create("tests", Duration.ofDays(1));
         Path ca = folder.resolve("ca.crt");
         authority.own().write(ca, folder.resolve("ca.key"));
@@ -57,11 +55,6 @@ class MetricsTest {
         // The log begins with an entry of Raft's own; the next ones, which tell who is a member and the cluster's
         // level, may be on their way.
         Poll.until(() -> samples().get("trivet_raft_applied_index") >= 3);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

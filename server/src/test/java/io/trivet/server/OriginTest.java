@@ -13,7 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,20 +25,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OriginTest {
     private static final String ALLOWED = "https://app.example.com";
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder, "http.allowed_origins=HTTPS://App.example.com:443/, http://localhost:3000");
         node.awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.PutRequest;
-import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.WatchCreateRequest;
@@ -13,7 +12,7 @@ import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawHttp.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,19 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 class QuickClientTest {
     private static final int ROUNDS = 40;
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestCluster cluster;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         cluster = new TestCluster(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test
@@ -92,10 +84,7 @@ class QuickClientTest {
     }
 
     private static int beginPut(RawGrpc client, ByteString key) throws IOException {
-        int put = client.begin(RawGrpc.PUT);
-        client.send(put, PutRequest.newBuilder().setKey(key).build());
-        client.end(put);
-        return put;
+        return client.request(RawGrpc.PUT, PutRequest.newBuilder().setKey(key).build());
     }
 
     private static WatchRequest request(ByteString key) {
@@ -135,13 +124,13 @@ class QuickClientTest {
         for (int node = 0; node < TestCluster.MEMBERS; node++) {
             try (RawGrpc client = new RawGrpc(cluster.port(node))) {
                 for (int i = 0; i < ROUNDS; i++) {
-                    int get = client.begin(RawGrpc.RANGE, "grpc-timeout", "1n");
-                    client.send(
-                            get,
+                    int get = client.request(
+                            RawGrpc.RANGE,
                             RangeRequest.newBuilder()
                                     .setKey(ByteString.copyFromUtf8("k"))
-                                    .build());
-                    client.end(get);
+                                    .build(),
+                            "grpc-timeout",
+                            "1n");
                     RawGrpc.Received answer = client.next(get);
                     if (answer.message() == null) { // it may have been in time
                         assertEquals("14 etcdserver: request timed out", answer.end());
@@ -157,6 +146,6 @@ class QuickClientTest {
                 .setKey(key)
                 .setValue(ByteString.copyFromUtf8("x"))
                 .build();
-        return client.call(RawGrpc.PUT, put, PutResponse.parser()).getHeader().getRevision();
+        return client.put(put);
     }
 }

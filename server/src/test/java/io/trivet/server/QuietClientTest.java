@@ -188,10 +188,7 @@ class QuietClientTest {
     }
 
     private int put(String key, String value) throws IOException {
-        return RawHttp.status(
-                node.port(),
-                "PUT /v1/kv/" + key + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: " + value.length()
-                        + "\r\n\r\n" + value);
+        return RawHttp.ask(node.port(), "PUT", "/v1/kv/" + key, value).status();
     }
 
     private void awaitStatus(int status, String path) throws Exception {

@@ -1,7 +1,12 @@
 package io.trivet.server;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.trivet.etcd.PutRequest;
+import io.trivet.etcd.PutResponse;
+import io.trivet.etcd.WatchCreateRequest;
+import io.trivet.etcd.WatchRequest;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
 import io.undertow.protocols.http2.HpackDecoder;
@@ -105,11 +110,35 @@ final class RawGrpc implements AutoCloseable {
                 StandardCharsets.ISO_8859_1);
     }
 
-    /** Makes a whole call of one message. */
-    <M extends Message> M call(String method, Message message, Parser<M> type) throws IOException {
-        int stream = begin(method);
+    static PutRequest putOf(String key, String value) {
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
+    }
+
+    static WatchRequest watchOf(String key) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+                .build();
+    }
+
+    /** Returns the revision. */
+    long put(PutRequest put) throws IOException {
+        return call(PUT, put, PutResponse.parser()).getHeader().getRevision();
+    }
+
+    /** Sends the only message of a new call; returns its stream. */
+    int request(String method, Message message, String... metadata) throws IOException {
+        int stream = begin(method, metadata);
         send(stream, message);
         end(stream);
+        return stream;
+    }
+
+    /** Makes a whole call of one message. */
+    <M extends Message> M call(String method, Message message, Parser<M> type) throws IOException {
+        int stream = request(method, message);
         M answer = next(stream).as(type);
         Received end = next(stream);
         if (!end.end().equals("0 ")) {

@@ -43,6 +43,15 @@ final class RawHttp implements AutoCloseable {
         }
     }
 
+    /** The same for a well-formed request. Each header is a name and a value. */
+    static Answer ask(int port, String method, String target, String body, String... headers) throws IOException {
+        StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n");
+        for (int i = 0; i < headers.length; i += 2) {
+            head.append(headers[i]).append(": ").append(headers[i + 1]).append("\r\n");
+        }
+        return exchange(port, head + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+    }
+
     static int status(int port, String request) throws IOException {
         return exchange(port, request).status();
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,17 +35,13 @@ class RequestLoadTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
     static void start() throws Exception {
         node = new TestNode(folder.resolve("node"), "http.slow_request=20ms");
         node.awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     /** What a client does, which is slow. */

@@ -76,14 +76,12 @@ class ScarceMemoryTest {
         }
         Poll.until(() -> metric("trivet_http_requests_in_flight") == 22);
         try (RawGrpc client = new RawGrpc(node.port())) {
-            int stream = client.begin(RawGrpc.PUT);
-            client.send(
-                    stream,
+            int stream = client.request(
+                    RawGrpc.PUT,
                     PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("k"))
                             .setValue(ByteString.copyFrom(new byte[65_000]))
                             .build());
-            client.end(stream);
 
             RawGrpc.Received response = client.next(stream);
             assertNotNull(response.message(), response.end());

@@ -5,27 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code http.request_header_timeout} and {@code http.request_body_timeout} end requests that are never sent as a whole. */
 class SlowClientTest {
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = new TestNode(folder, "http.request_header_timeout=1s", "http.request_body_timeout=1s");
         node.awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

@@ -31,7 +31,7 @@ class StepDownTest {
             List<CompletableFuture<List<String>>> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 int node = i % TestCluster.MEMBERS;
-                writers.add(CompletableFuture.supplyAsync(() -> write(cluster, node), OwnThread::run));
+                writers.add(OwnThread.call(() -> write(cluster, node)));
             }
             try {
                 for (int round = 0; round < ROUNDS; round++) {

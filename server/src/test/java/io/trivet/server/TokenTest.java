@@ -129,11 +129,8 @@ class TokenTest {
             HttpResponse<String> held = send(node, ROOT, "POST", "/v1/locks/a/lock", "{'ttl':'60s'}");
             String lock = "/v1/locks/a/lock?token=" + JSON.readTree(held.body()).get("token");
             List<CompletableFuture<HttpResponse<String>>> waiting = List.of(
-                    CompletableFuture.supplyAsync(
-                            () -> send(node, secret, "POST", "/v1/locks/a/lock", "{'ttl':'60s','wait':'50s'}"),
-                            OwnThread::run),
-                    CompletableFuture.supplyAsync(
-                            () -> send(node, secret, "GET", "/v1/kv/a/none?wait=50s", ""), OwnThread::run));
+                    OwnThread.call(() -> send(node, secret, "POST", "/v1/locks/a/lock", "{'ttl':'60s','wait':'50s'}")),
+                    OwnThread.call(() -> send(node, secret, "GET", "/v1/kv/a/none?wait=50s", "")));
             awaitMetric(node, "trivet_locks_waiting 1");
             awaitMetric(node, "trivet_reads_waiting 1");
             send(node, ROOT, "PUT", "/v1/kv/after", "x"); // so the log knows who waits
@@ -159,9 +156,8 @@ class TokenTest {
                     .get("id")
                     .textValue();
             assertEquals(201, send(node, ROOT, "PUT", "/v1/kv/a/lock", "held").statusCode());
-            CompletableFuture<HttpResponse<String>> waiting = CompletableFuture.supplyAsync(
-                    () -> send(node, secret, "POST", "/v1/locks/a/lock", "{'lease':'" + lease + "','wait':'50s'}"),
-                    OwnThread::run);
+            CompletableFuture<HttpResponse<String>> waiting = OwnThread.call(
+                    () -> send(node, secret, "POST", "/v1/locks/a/lock", "{'lease':'" + lease + "','wait':'50s'}"));
             awaitMetric(node, "trivet_locks_waiting 1");
             send(node, ROOT, "PUT", "/v1/kv/after", "x");
             assertEquals(

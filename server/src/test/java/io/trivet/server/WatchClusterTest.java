@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,9 +31,7 @@ class WatchClusterTest {
     /** The leader sends ten heartbeats in an election timeout. */
     private static final long HALF_AN_INTERVAL = 500_000_000;
 
-    @TempDir
-    private Path folder;
-
+    @AutoClose
     private TestCluster cluster;
 
     /** Replayed with {@code -Dtrivet.seed=N}. */
@@ -43,13 +41,8 @@ class WatchClusterTest {
     private final Random random = new Random(seed);
 
     @BeforeEach
-    void start() throws Exception {
+    void start(@TempDir Path folder) throws Exception {
         cluster = new TestCluster(folder, null, "raft.freshness_probe_interval=60s");
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,21 +30,14 @@ class WatchTest {
     private static final int MAX_WATCHES = 3_000;
     private static final AtomicInteger PREFIXES = new AtomicInteger();
 
-    @TempDir
-    private static Path folder;
-
+    @AutoClose
     private static TestNode node;
 
     private final String prefix = "t" + PREFIXES.incrementAndGet() + "/";
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(@TempDir Path folder) throws Exception {
         node = TestNode.settled(folder, "limits.max_watches=" + MAX_WATCHES);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test
@@ -470,10 +463,7 @@ class WatchTest {
     }
 
     private static Answer ask(TestNode asked, String method, String target, String body) throws Exception {
-        return RawHttp.exchange(
-                asked.port(),
-                method + " " + target + END + "Content-Length: " + body.length() + "\r\nConnection: close\r\n\r\n"
-                        + body);
+        return RawHttp.ask(asked.port(), method, target, body);
     }
 
     private static void awaitWatches(int count) throws Exception {

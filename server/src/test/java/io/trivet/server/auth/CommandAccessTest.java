@@ -1,5 +1,6 @@
 package io.trivet.server.auth;
 
+import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,7 +22,6 @@ import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -31,10 +31,6 @@ class CommandAccessTest {
     private static final KeyRange READABLE = KeyRange.ofPrefix(bytes("r/"));
     private static final KeyRange WRITABLE = KeyRange.ofPrefix(bytes("w/"));
     private static final KeyRange BOTH = new KeyRange(bytes("r/"), bytes("x"));
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
 
     private static Operation put(String key, Option... options) {
         return new Operation.Put(bytes(key), new byte[0], "", Lifetime.FOREVER, Set.of(options));

@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.AppliedLog;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
@@ -26,14 +24,17 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OpenAccessTest {
     private final Queue<CompletableFuture<Void>> barriers = new ArrayDeque<>();
+
+    @AutoClose
     private Store store;
+
     private AppliedLog log;
     private OpenAccess open;
 
@@ -49,22 +50,8 @@ class OpenAccessTest {
             }
         };
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
-        KeyValueService keys = new KeyValueService(
-                new ManualScheduler(),
-                log,
-                store,
-                Runnable::run,
-                10,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
-                (message, cause) -> {},
-                new Metrics());
+        KeyValueService keys = log.service(new ManualScheduler(), 10);
         open = new OpenAccess(new TokenService(keys, store), false);
-    }
-
-    @AfterEach
-    void stop() {
-        store.close();
     }
 
     private Authorization stream() {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +24,7 @@ class PasswordsTest {
     private static Token ann;
     private static Token bob;
 
+    @AutoClose
     private final Passwords passwords = new Passwords(SystemScheduler.INSTANCE);
 
     @BeforeAll
@@ -36,11 +37,6 @@ class PasswordsTest {
 
     private static Token token(PutUser made) {
         return new Token(made.id(), made.name(), made.hash(), made.login(), 1);
-    }
-
-    @AfterEach
-    void close() {
-        passwords.close();
     }
 
     private CompletableFuture<@Nullable String> check(Token user, String password) {

@@ -9,6 +9,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.JavaProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -47,20 +48,18 @@ class EtcdFileFuzzTest {
     void when_aFileIsCorrupt_then_itIsReadOrRefusedInASmallHeap(String part, @TempDir Path folder) throws Exception {
         long seed = Long.getLong("trivet.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djava.io.tmpdir=" + folder,
-                        "-Dtrivet.rounds=" + Integer.getInteger("trivet.rounds", 3_000),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        EtcdFileFuzzTest.class.getName(),
+        List<String> options = List.of(
+                "-Xmx64m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + folder,
+                "-Dtrivet.rounds=" + Integer.getInteger("trivet.rounds", 3_000));
+        Process process = JavaProcess.of(
+                        options,
+                        EtcdFileFuzzTest.class,
                         part,
                         folder.resolve("db").toString(),
                         Long.toString(seed))
-                .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
         try {

@@ -1,5 +1,7 @@
 package io.trivet.server.migration;
 
+import static io.trivet.testing.Utf8.bytes;
+
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.AlarmMember;
 import io.trivet.etcd.AlarmType;
@@ -10,7 +12,6 @@ import io.trivet.etcd.StoredUser;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -27,10 +28,6 @@ public final class EtcdFiles {
     public EtcdFiles() {
         row(EtcdFile.META, bytes("consistent_index"), new byte[Long.BYTES]);
         put("first", 1, 0);
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     EtcdFiles row(String bucket, byte[] key, byte[] value) {

@@ -1,7 +1,11 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.config.MemoryBudget;
+import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
+import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
@@ -32,6 +36,17 @@ public class AppliedLog implements ReplicatedLog {
 
     public AppliedLog(Store store) {
         this.store = store;
+    }
+
+    /** A service on this log and its store, with room for all results. */
+    public KeyValueService service(Scheduler scheduler, int maxReads) {
+        return service(scheduler, maxReads, (message, cause) -> {});
+    }
+
+    public KeyValueService service(Scheduler scheduler, int maxReads, FatalErrorHandler fatal) {
+        MemoryBudget budget = MemoryBudget.ofHeap(512 << 20);
+        return new KeyValueService(
+                scheduler, this, store, Runnable::run, maxReads, budget, bytes -> true, fatal, new Metrics());
     }
 
     public Outcome apply(List<Command> commands) {

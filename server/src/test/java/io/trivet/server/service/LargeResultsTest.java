@@ -42,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +56,10 @@ class LargeResultsTest {
     private static final ReadOptions FRESH = ReadOptions.linearizable(TIMEOUT);
 
     private final ManualScheduler scheduler = new ManualScheduler();
+
+    @AutoClose
     private Store store;
+
     private AppliedLog log;
     private KeyValueService keys;
 
@@ -87,24 +90,10 @@ class LargeResultsTest {
                 new Metrics());
     }
 
-    @AfterEach
-    void close() {
-        store.close();
-    }
-
     @Test
     void when_aReadIsLarge_then_itLeavesTheThreadsOfSmallOnes() {
 
-        keys = new KeyValueService(
-                SystemScheduler.INSTANCE,
-                log,
-                store,
-                Runnable::run,
-                100,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
-                (message, cause) -> {},
-                new Metrics());
+        keys = log.service(SystemScheduler.INSTANCE, 100);
         Thread own = Thread.currentThread();
 
         CompletableFuture<Thread> large = keys.whenFresh(

@@ -3,7 +3,6 @@ package io.trivet.server.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -32,16 +31,7 @@ class LockServiceTest {
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             AppliedLog log = new AppliedLog(store);
             Metrics metrics = new Metrics();
-            KeyValueService keys = new KeyValueService(
-                    SystemScheduler.INSTANCE,
-                    log,
-                    store,
-                    Runnable::run,
-                    1,
-                    MemoryBudget.ofHeap(512 << 20),
-                    bytes -> true,
-                    (message, cause) -> {},
-                    metrics);
+            KeyValueService keys = log.service(SystemScheduler.INSTANCE, 1);
             try (LockService locks =
                     new LockService(SystemScheduler.INSTANCE, keys, log, store, Runnable::run, 1, metrics)) {
                 LockRequest wanted = new LockRequest(TICKET, new byte[0], "", new Lifetime.Ttl(60_000), "60s");

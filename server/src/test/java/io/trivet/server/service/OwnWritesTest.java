@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -23,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,8 +31,13 @@ class OwnWritesTest {
     private Path folder;
 
     /** Of a follower whose store does not get on. */
-    private static final class SlowLog implements ReplicatedLog {
+    private static final class SlowLog extends AppliedLog {
         int barriers;
+
+        SlowLog(Store store) {
+            super(store);
+            leader = false;
+        }
 
         @Override
         public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
@@ -48,47 +49,13 @@ class OwnWritesTest {
             barriers++;
             return deadline.bound(new CompletableFuture<>(), () -> FailureException.late("late"));
         }
-
-        @Override
-        public CompletableFuture<Void> revisionReached(long revision, Deadline deadline) {
-            throw new AssertionError("no revision was named");
-        }
-
-        @Override
-        public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
-            throw new AssertionError("nothing is watched");
-        }
-
-        @Override
-        public @Nullable Duration staleness() {
-            return null;
-        }
-
-        @Override
-        public long clusterMillis() {
-            return 0;
-        }
-
-        @Override
-        public boolean isLeader() {
-            return false;
-        }
     }
 
     @Test
     void when_aReadHasTooLittleTime_then_itIsLate_andOthersStillWaitForTheWrite() {
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
-            SlowLog log = new SlowLog();
-            KeyValueService keys = new KeyValueService(
-                    SystemScheduler.INSTANCE,
-                    log,
-                    store,
-                    Runnable::run,
-                    10,
-                    MemoryBudget.ofHeap(512 << 20),
-                    bytes -> true,
-                    (message, cause) -> {},
-                    new Metrics());
+            SlowLog log = new SlowLog(store);
+            KeyValueService keys = log.service(SystemScheduler.INSTANCE, 10);
             Command write = new Command.Expire(List.of(), List.of());
             assertEquals(
                     7,

@@ -15,7 +15,7 @@ import io.trivet.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,9 @@ class RetentionTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private Store store;
+
     private AppliedLog log;
     private boolean spaceIsTight;
 
@@ -44,11 +46,6 @@ class RetentionTest {
     private void openStore() {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store);
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     /** The node stops meanwhile, which is no error to log. */

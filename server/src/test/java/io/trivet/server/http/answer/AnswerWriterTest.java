@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.xnio.Options;
@@ -34,6 +34,8 @@ class AnswerWriterTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final CompletableFuture<Boolean> takenAtOnce = new CompletableFuture<>();
     private final CompletableFuture<@Nullable Exception> failure = new CompletableFuture<>();
+
+    @AutoClose("stop")
     private final Undertow server = Undertow.builder()
             .addHttpListener(0, "127.0.0.1")
             .setIoThreads(1)
@@ -46,11 +48,6 @@ class AnswerWriterTest {
     @BeforeEach
     void start() {
         server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop();
     }
 
     /** It could hold the only backup of a node for days, a byte at a time. */

@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,17 +22,14 @@ class AuditFileTest {
     Path folder;
 
     private Path path;
+
+    @AutoClose
     private AuditFile file;
 
     @BeforeEach
     void create() {
         path = folder.resolve("audit.log");
         file = new AuditFile(path, 4, 3);
-    }
-
-    @AfterEach
-    void close() {
-        file.close();
     }
 
     @Test

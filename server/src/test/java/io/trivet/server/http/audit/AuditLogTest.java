@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,12 +28,8 @@ class AuditLogTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private final Metrics metrics = new Metrics();
-
-    @AfterEach
-    void close() {
-        metrics.close();
-    }
 
     @Test
     void when_fileCannotBeWritten_then_requestsGoOn_andTheirLinesComeLater() throws Exception {

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.auth.Authorizations;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.TimedRequest;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.AppliedLog;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.statemachine.Store;
@@ -31,16 +29,7 @@ class EtcdWritesTest {
     void when_aWatchIsStillToBeginOnTheThread_then_theWriteComesBehindIt(@TempDir Path folder) {
         try (Store store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             ManualScheduler clock = new ManualScheduler();
-            KeyValueService keys = new KeyValueService(
-                    clock,
-                    new AppliedLog(store),
-                    store,
-                    Runnable::run,
-                    1,
-                    MemoryBudget.ofHeap(512 << 20),
-                    bytes -> true,
-                    (message, cause) -> {},
-                    new Metrics());
+            KeyValueService keys = new AppliedLog(store).service(clock, 1);
             Queue<Runnable> tasks = new ArrayDeque<>();
             HttpServerExchange exchange = new HttpServerExchange(null);
             exchange.putAttachment(Request.THREAD, new TimedRequest(clock, tasks::add, 0));

@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +62,10 @@ class LongRangeTest {
     private final Random random = new Random(1);
     private final List<String> halts = new ArrayList<>();
     private final MemoryBudget budget = MemoryBudget.ofHeap(512 << 20);
+
+    @AutoClose
     private Store store;
+
     private AppliedLog log;
     private ListService lists;
 
@@ -95,11 +98,6 @@ class LongRangeTest {
                 .filter(i -> i % 10 != 0)
                 .mapToObj(this::put)
                 .toList());
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

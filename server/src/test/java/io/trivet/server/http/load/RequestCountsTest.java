@@ -1,5 +1,6 @@
 package io.trivet.server.http.load;
 
+import static io.trivet.testing.Utf8.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,10 +32,6 @@ class RequestCountsTest {
     })
     void when_keyHasFolders_then_thePrefixIsTwoDeepAtMost(String key, String prefix) {
         assertEquals(prefix, text(RequestCounts.prefix(key.getBytes(StandardCharsets.UTF_8))));
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     @Test

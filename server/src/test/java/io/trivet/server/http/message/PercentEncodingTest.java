@@ -1,10 +1,10 @@
 package io.trivet.server.http.message;
 
+import static io.trivet.testing.Utf8.text;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class PercentEncodingTest {
@@ -32,9 +32,5 @@ class PercentEncodingTest {
         for (String raw : new String[] {"%", "%1", "%G0", "%0G", "a%", "a%%20", "%+1", "%\uff11\uff11"}) {
             assertThrows(ProblemException.class, () -> PercentEncoding.decodePath(raw), raw);
         }
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 }

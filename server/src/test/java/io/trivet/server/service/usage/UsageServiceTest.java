@@ -8,9 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.AppliedLog;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
@@ -29,7 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,18 +36,18 @@ class UsageServiceTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final KeyRange SOME = KeyRange.ofPrefix(new byte[] {1});
 
-    @TempDir
-    private Path folder;
-
     private final ManualScheduler scheduler = new ManualScheduler();
     private final CompletableFuture<Void> departure = new CompletableFuture<>();
     private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
     private final List<Object> halts = new ArrayList<>();
+
+    @AutoClose
     private Store store;
+
     private UsageService service;
 
     @BeforeEach
-    void open() throws Exception {
+    void open(@TempDir Path folder) throws Exception {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         AppliedLog log = new AppliedLog(store) {
             @Override
@@ -57,22 +55,8 @@ class UsageServiceTest {
                 return barrier;
             }
         };
-        KeyValueService keys = new KeyValueService(
-                scheduler,
-                log,
-                store,
-                Runnable::run,
-                100,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
-                (why, cause) -> halts.add(why),
-                new Metrics());
+        KeyValueService keys = log.service(scheduler, 100, (why, cause) -> halts.add(why));
         service = new UsageService(scheduler, keys, store, ConfigLoader.load(null, List.of()));
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

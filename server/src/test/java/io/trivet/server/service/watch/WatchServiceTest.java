@@ -1,5 +1,6 @@
 package io.trivet.server.service.watch;
 
+import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -8,13 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.storage.FatalErrorHandler;
+import io.trivet.server.service.AppliedLog;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.watch.Watch.Message;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -34,8 +34,6 @@ import io.trivet.statemachine.command.MigrationStep.Position;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
-import io.trivet.statemachine.command.Write;
-import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.Poll;
 import java.nio.ByteBuffer;
@@ -86,7 +84,7 @@ class WatchServiceTest {
     private final Random random = new Random(seed);
     private final List<String> expected = new ArrayList<>();
     private final Metrics metrics = new Metrics();
-    private final Confirming log = new Confirming();
+    private Confirming log;
     private Store store;
     private WatchService service;
     private long revision;
@@ -128,16 +126,8 @@ class WatchServiceTest {
     @BeforeEach
     void open() {
         store = Store.open(folder.resolve("store"), "test", SMALL);
-        KeyValueService keys = new KeyValueService(
-                SystemScheduler.INSTANCE,
-                log,
-                store,
-                Runnable::run,
-                100,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
-                (message, cause) -> {},
-                metrics);
+        log = new Confirming(store);
+        KeyValueService keys = log.service(SystemScheduler.INSTANCE, 100);
         service = new WatchService(
                 SystemScheduler.INSTANCE,
                 keys,
@@ -328,16 +318,7 @@ class WatchServiceTest {
         FatalErrorHandler failing = (message, cause) -> {
             throw new AssertionError("expected by this test");
         };
-        KeyValueService keys = new KeyValueService(
-                SystemScheduler.INSTANCE,
-                new Confirming(),
-                store,
-                Runnable::run,
-                100,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
-                failing,
-                new Metrics());
+        KeyValueService keys = new Confirming(store).service(SystemScheduler.INSTANCE, 100, failing);
         StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys, 8 << 20);
         WatchRequest request =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 9);
@@ -359,10 +340,6 @@ class WatchServiceTest {
 
     private static byte[] key(String change) {
         return bytes(change.substring(change.lastIndexOf(' ') + 1));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     private void apply(List<Store> stores, long index, Command command) {
@@ -389,12 +366,11 @@ class WatchServiceTest {
     }
 
     /** A log that this node has whole whenever it is asked. */
-    private static final class Confirming implements ReplicatedLog {
+    private static final class Confirming extends AppliedLog {
         private volatile Duration staleness = Duration.ZERO;
 
-        @Override
-        public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
-            throw new UnsupportedOperationException();
+        Confirming(Store store) {
+            super(store);
         }
 
         @Override
@@ -415,16 +391,6 @@ class WatchServiceTest {
         @Override
         public Duration staleness() {
             return staleness;
-        }
-
-        @Override
-        public long clusterMillis() {
-            return 0;
-        }
-
-        @Override
-        public boolean isLeader() {
-            return true;
         }
     }
 }

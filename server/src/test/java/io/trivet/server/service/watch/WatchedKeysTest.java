@@ -1,5 +1,6 @@
 package io.trivet.server.service.watch;
 
+import static io.trivet.testing.Utf8.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.statemachine.command.KeyRange;
@@ -22,10 +23,6 @@ class WatchedKeysTest {
         return keys.ranges().stream()
                 .map(range -> text(range.start()) + ".." + (range.end() == null ? "" : text(range.end())))
                 .toList();
-    }
-
-    private static String text(byte[] key) {
-        return new String(key, StandardCharsets.US_ASCII);
     }
 
     @Test
