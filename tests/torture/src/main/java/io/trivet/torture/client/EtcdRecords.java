@@ -1,8 +1,9 @@
 package io.trivet.torture.client;
 
+import static io.trivet.testing.Utf8.base64;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.torture.client.Reply.Answered;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -125,9 +126,5 @@ final class EtcdRecords implements RecordCalls {
 
     private static long revision(JsonNode answer) {
         return answer.path("header").path("revision").asLong();
-    }
-
-    private static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 }

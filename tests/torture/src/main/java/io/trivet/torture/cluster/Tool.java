@@ -37,6 +37,14 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
         return run(limit, Map.of(), words);
     }
 
+    /** Runs a command in the project's folder, for as long as an operator waits. Paths and addresses are words too. */
+    public static Tool of(Object... words) {
+        return run(
+                Operator.TIMEOUT,
+                Map.of(),
+                Stream.of(words).map(Object::toString).toList());
+    }
+
     /** Runs a short command of the operating system, which must succeed, and returns what it prints. */
     public static String system(String... command) {
         return run(SHORT, Map.of(), List.of(command)).checked().output();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,34 +15,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The client against a server that notes what it is asked. */
 class KvClientTest {
 
     private final Queue<String> asked = new ConcurrentLinkedQueue<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
-    private HttpServer server;
-    private KvClient client;
 
-    @BeforeEach
-    void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
-        server.start();
-        URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        client = new KvClient(KvClient.httpClient(threads), base);
-    }
+    @AutoClose
+    private final PlayedServer server = new PlayedServer(this::answer);
 
-    @AfterEach
-    void stop() {
-        server.stop(0);
-        threads.shutdownNow();
-    }
+    private final KvClient client = server.client();
 
     @Test
     void when_keyHoldsSlashesDotsAndUnicode_then_everyByteIsEscaped() {
@@ -98,8 +81,8 @@ class KvClientTest {
     void when_nobodyListens_then_writeIsNotApplied() throws IOException {
         try (Socket taken = new Socket()) { // so that nobody else can listen there
             taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            KvClient other =
-                    new KvClient(KvClient.httpClient(threads), URI.create("http://127.0.0.1:" + taken.getLocalPort()));
+            KvClient other = new KvClient(
+                    KvClient.httpClient(Runnable::run), URI.create("http://127.0.0.1:" + taken.getLocalPort()));
             Reply reply = other.put("k", "v", WriteOptions.PLAIN);
             assertTrue(reply instanceof Reply.Unanswered unanswered && unanswered.neverSent(), reply::toString);
         }

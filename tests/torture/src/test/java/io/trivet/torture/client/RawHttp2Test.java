@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,9 @@ class RawHttp2Test {
 
     private static final String HALF = "half";
 
+    @AutoClose("stop")
     private static Undertow server;
+
     private static URI address;
 
     @BeforeAll
@@ -34,11 +36,6 @@ class RawHttp2Test {
         InetSocketAddress bound =
                 (InetSocketAddress) server.getListenerInfo().get(0).getAddress();
         address = URI.create("http://127.0.0.1:" + bound.getPort());
-    }
-
-    @AfterAll
-    static void stop() {
-        server.stop();
     }
 
     /** Answers with the request's line, token and body. */

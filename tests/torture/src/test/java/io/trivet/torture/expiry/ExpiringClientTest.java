@@ -3,14 +3,11 @@ package io.trivet.torture.expiry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import io.trivet.torture.client.KvClient;
+import io.trivet.torture.client.PlayedServer;
 import io.trivet.torture.history.History;
 import io.trivet.torture.multikey.Node;
 import io.trivet.torture.multikey.Session;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Its server grants everything, and renews nothing. */
@@ -27,33 +23,23 @@ class ExpiringClientTest {
 
     private final Queue<String> asked = new ConcurrentLinkedQueue<>();
     private final History complaints = new History();
-    private HttpServer server;
 
-    @BeforeEach
-    void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> {
-            String path = exchange.getRequestURI().getPath();
-            boolean isRenewal =
-                    path.endsWith("/keepalive") || exchange.getRequestHeaders().containsKey("If-Match");
-            asked.add(path);
-            byte[] body = "{\"id\":\"1f\"}".getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Kv-Revision", String.valueOf(asked.size()));
-            exchange.sendResponseHeaders(isRenewal ? 404 : 201, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
-        server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-    }
+    @AutoClose
+    private final PlayedServer server = new PlayedServer(exchange -> {
+        String path = exchange.getRequestURI().getPath();
+        boolean isRenewal =
+                path.endsWith("/keepalive") || exchange.getRequestHeaders().containsKey("If-Match");
+        asked.add(path);
+        byte[] body = "{\"id\":\"1f\"}".getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().set("Kv-Revision", String.valueOf(asked.size()));
+        exchange.sendResponseHeaders(isRenewal ? 404 : 201, body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    });
 
     @Test
     void when_aRecordOrLeaseIsGoneAtItsFirstRenewal_then_thatIsReported() {
-        URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        URI uri = server.uri();
         List<Node> nodes = List.of(new Node("node1", new KvClient(HttpClient.newHttpClient(), uri)));
         Session session = new Session(7, nodes, new ConcurrentLinkedQueue<>(), complaints);
         ExpiringClient client = new ExpiringClient(

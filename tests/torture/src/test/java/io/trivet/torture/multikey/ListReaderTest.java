@@ -2,22 +2,14 @@ package io.trivet.torture.multikey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.net.httpserver.HttpServer;
-import io.trivet.torture.client.KvClient;
+import io.trivet.torture.client.PlayedServer;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.history.History;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,20 +18,9 @@ class ListReaderTest {
 
     private final Queue<Call> calls = new ArrayDeque<>();
     private final History complaints = new History();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
-    private HttpServer server;
 
-    @BeforeEach
-    void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-        threads.shutdownNow();
-    }
+    @AutoClose
+    private PlayedServer server;
 
     @ParameterizedTest
     @CsvSource(
@@ -55,15 +36,14 @@ class ListReaderTest {
                 "{'key':'bank/1'}|{'key'; 0; 1",
             })
     void when_aStreamEnds_then_itsLastLineSaysWhetherItIsWhole(String lines, int lists, int complained) {
-        server.createContext("/", exchange -> {
+        server = new PlayedServer(exchange -> {
             byte[] body = lines.replace('\'', '"').replace('|', '\n').getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Kv-Revision", "9");
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
         });
-        URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        Node node = new Node("node1", new KvClient(KvClient.httpClient(threads), base));
+        Node node = new Node("node1", server.client());
         new ListReader(new Session(1, List.of(node), calls, complaints)).stream(ReadOptions.LINEARIZABLE);
         assertEquals(lists, calls.size());
         assertEquals(complained, complaints.complaints().size());

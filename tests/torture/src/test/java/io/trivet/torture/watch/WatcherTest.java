@@ -2,11 +2,8 @@ package io.trivet.torture.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.net.httpserver.HttpServer;
+import io.trivet.torture.client.PlayedServer;
 import io.trivet.torture.history.History;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -15,8 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Watches a server that sends what it is told, one answer after the other. */
@@ -25,26 +21,15 @@ class WatcherTest {
     private final Queue<String> answers = new ArrayDeque<>();
     private final List<String> asked = new ArrayList<>();
     private final History complaints = new History();
-    private HttpServer server;
 
-    @BeforeEach
-    void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> {
-            asked.add(exchange.getRequestURI() + " "
-                    + exchange.getRequestHeaders().getFirst("Last-Event-ID"));
-            exchange.getResponseHeaders().set("Kv-Revision", "4");
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write(answers.remove().getBytes(StandardCharsets.UTF_8));
-            exchange.close();
-        });
-        server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-    }
+    @AutoClose
+    private final PlayedServer server = new PlayedServer(exchange -> {
+        asked.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Last-Event-ID"));
+        exchange.getResponseHeaders().set("Kv-Revision", "4");
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(answers.remove().getBytes(StandardCharsets.UTF_8));
+        exchange.close();
+    });
 
     @Test
     void when_aStreamEnds_then_theNextOneGoesOnBehindTheLastId() {
@@ -54,7 +39,7 @@ class WatcherTest {
         answers.add("id: 2\n\n"
                 + "data: {\"revision\":3,\"changes\":[{\"type\":\"put\",\"key\":\"b\",\"value\":\"y\"}],\"more\":true}\n\n"
                 + "id: 3\ndata: {\"revision\":3,\"changes\":[{\"type\":\"delete\",\"key\":\"a\"}]}\n\nid: 4\n\n");
-        URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        URI uri = server.uri();
         Watcher watcher = new Watcher(List.of(uri), "", List.of("b", "a"), new Random(1), complaints, () -> true);
         watcher.run();
         String path = "/v1/watch?from=1&prefix=b&prefix=a&until=now ";

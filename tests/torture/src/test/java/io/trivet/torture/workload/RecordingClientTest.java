@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.trivet.torture.client.KvClient;
+import io.trivet.torture.client.PlayedServer;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.history.History;
@@ -15,43 +14,24 @@ import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Kind;
 import io.trivet.torture.history.Operation.Outcome;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What is written down of the answers of a server that says what the test wants. */
 class RecordingClientTest {
 
-    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final History history = new History();
-    private HttpServer server;
-    private RecordingClient client;
+
+    @AutoClose
+    private final PlayedServer server = new PlayedServer(this::answer);
+
+    private final RecordingClient client = new RecordingClient(3, "node1", server.client(), history);
     private int status;
     private String body = "";
     private Map<String, String> headers = Map.of();
-
-    @BeforeEach
-    void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
-        server.start();
-        URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        client = new RecordingClient(3, "node1", new KvClient(KvClient.httpClient(threads), base), history);
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-        threads.shutdownNow();
-    }
 
     @Test
     void when_aPastRevisionIsGone_then_onlyACompactionPastItExplainsThat() {

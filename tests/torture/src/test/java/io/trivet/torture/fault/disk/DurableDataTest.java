@@ -3,6 +3,7 @@ package io.trivet.torture.fault.disk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.torture.cluster.JavaProgram;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,9 +77,7 @@ class DurableDataTest {
         DurableData durable = new DurableData();
         Map<String, String> environment = new HashMap<>(durable.environment(data));
         environment.put("LD_PRELOAD", durable.library().toString());
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classes = System.getProperty("java.class.path");
-        Tool.run(LIMIT, environment, List.of(java, "-cp", classes, what, data.toString()))
+        Tool.run(LIMIT, environment, JavaProgram.command(List.of(), what, List.of(data.toString())))
                 .checked();
     }
 
